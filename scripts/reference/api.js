@@ -130,6 +130,8 @@ export const verifyPage = () =>
       'FilesOptions',
       'FilesCheck',
       'FilesSummary',
+      'PaperOptions',
+      'DescribeFile',
       'FailedRead',
       'NextStep',
       'SentCertificate',

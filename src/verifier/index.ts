@@ -28,6 +28,7 @@ export type {
 export type { DocumentAnswer, FileAnswer, SentDocument } from './entry/document.js';
 export type { FilesCheck, FilesOptions, FilesSummary } from './entry/files.js';
 export type { FileToCheck, OpenFile } from './entry/given-files.js';
+export type { DescribeFile, PaperOptions } from './entry/papers.js';
 export type { TimeAnswer, TimeQuestion } from './entry/time.js';
 export type { CertificateAnswer, SentCertificate } from './entry/certificate.js';
 export type { NextStep } from '#evidence/answer/next-step.js';

@@ -34,14 +34,15 @@ export interface GivenPeriod {
 
 const LENGTH = /^(\d+(\.\d+)?\s*\p{L}+\s*)+$/u;
 
-/** @throws CliError usage */
+/** @param zone for a time that names none @throws CliError usage */
 export function periodOf(
   { since, until }: PeriodFlags,
   now: TaiNs = taiFromDate(Date.now()),
   sinceFlag = '--since',
+  zone = 'Z',
 ): GivenPeriod {
-  const from = since === undefined ? null : startOf(sinceFlag, since, now);
-  const to = until === undefined ? null : parseArgument('--until', () => spanOf(until, now)).to;
+  const from = since === undefined ? null : parseArgument(sinceFlag, () => spanOf(since, now, zone)).from;
+  const to = until === undefined ? null : parseArgument('--until', () => spanOf(until, now, zone)).to;
   if (from !== null && to !== null && from >= to)
     throw usageError(
       `the period ends at ${utc(to)}, before it begins at ${utc(from)}; check ${sinceFlag} and --until`,
@@ -51,20 +52,27 @@ export function periodOf(
 
 /** The first instant of a time, a day or a month. @throws CliError usage */
 export const startOf = (flag: string, text: string, now: TaiNs = taiFromDate(Date.now())): TaiNs =>
-  parseArgument(flag, () => spanOf(text, now)).from;
+  parseArgument(flag, () => spanOf(text, now, 'Z')).from;
 
-function spanOf(text: string, now: TaiNs): WrittenSpan {
+function spanOf(text: string, now: TaiNs, defaultZone: string): WrittenSpan {
   const plain = text.normalize('NFKC').trim();
   const japanese = readJapaneseSpan(text, builtinLeapTable);
   if (japanese !== null) return japanese;
   if (/^\d{4}$/.test(plain))
-    return { from: spanOf(`${plain}-01`, now).from, to: spanOf(`${plain}-12`, now).to };
+    return {
+      from: spanOf(`${plain}-01`, now, defaultZone).from,
+      to: spanOf(`${plain}-12`, now, defaultZone).to,
+    };
   if (LENGTH.test(plain)) {
     const at = taiNs(now - readDuration(plain));
     return { from: at, to: at };
   }
-  const [, day, zone = 'Z'] = /^(today|yesterday)\s*(\S+)?$/i.exec(plain) ?? [];
-  return readSpan(day === undefined ? text : `${dateOf(day, zone, now)} ${zone}`, builtinLeapTable);
+  const [, day, zone = defaultZone] = /^(today|yesterday)\s*(\S+)?$/i.exec(plain) ?? [];
+  return readSpan(
+    day === undefined ? text : `${dateOf(day, zone, now)} ${zone}`,
+    builtinLeapTable,
+    defaultZone,
+  );
 }
 
 /** The date of "today" or "yesterday" in the given zone. */

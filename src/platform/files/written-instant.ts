@@ -54,17 +54,18 @@ export interface WrittenSpan {
 
 /**
  * A day without a time of day is the whole day, and a month the whole month, in their zone.
+ * @param zone for a text that names none
  * @throws WrittenValueError
  */
-export function readSpan(text: string, table: LeapTable): WrittenSpan {
+export function readSpan(text: string, table: LeapTable, zone = 'Z'): WrittenSpan {
   const plain = normalise(text);
   // Try the day forms first: the "-24" of 2026-11-24 could be read as the zone of a month.
   const day = matchFields(forms, plain);
   const fields = day ?? matchFields(monthForms, plain);
   const at = (year: number, ofYear: number, day: number): TaiNs =>
-    readInstant(`${String(year).padStart(4, '0')}-${ofYear}-${day} ${fields?.['zone'] ?? 'Z'}`, table);
+    readInstant(`${String(year).padStart(4, '0')}-${ofYear}-${day} ${fields?.['zone'] ?? zone}`, table);
   if (fields === undefined || fields['hour'] !== undefined) {
-    const from = readInstant(text, table);
+    const from = readInstant(text, table, zone);
     return { from, to: from };
   }
   const year = Number(fields['year']);
@@ -74,7 +75,7 @@ export function readSpan(text: string, table: LeapTable): WrittenSpan {
       throw new WrittenValueError(text, 'names a month that does not exist', 'write e.g. 2026-11');
     return { from: at(year, ofYear, 1), to: ofYear === 12 ? at(year + 1, 1, 1) : at(year, ofYear + 1, 1) };
   }
-  const from = readInstant(text, table);
+  const from = readInstant(text, table, zone);
   const next = civilFromDays(daysFromCivil(year, ofYear, Number(fields['day'])) + 1);
   return { from, to: at(next.year, next.month, next.day) };
 }

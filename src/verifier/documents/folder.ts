@@ -25,6 +25,10 @@ export interface Folder {
 
 export const isAsked = ({ isNeighbour }: DocumentFile): boolean => isNeighbour !== true;
 
+/** The documents in a ZIP file share the proof file beside that ZIP file. */
+export const proofPathOf = (file: DocumentFile, { containers }: Folder): string =>
+  (containers.get(file) ?? file).name + PROOF_EXTENSION;
+
 /** Never throws, whatever the files hold. */
 export async function openFolder(given: readonly DocumentFile[]): Promise<Folder> {
   const files: DocumentFile[] = [];

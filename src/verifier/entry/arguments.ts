@@ -6,7 +6,7 @@
 import { taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { SentDocument } from './document.js';
-import type { FilesOptions } from './files.js';
+import type { FilesContext, FilesOptions } from './files.js';
 import type { FileToCheck } from './given-files.js';
 import { taasOf, type PublishedTaa, type SeveralTaasOptions, type VerifierSettings } from './options.js';
 import type { TimeQuestion } from './time.js';
@@ -77,8 +77,12 @@ export function parseDate(value: unknown, message: string): TaiNs {
 }
 
 /** @throws TypeError */
-export function parsePeriod(options: FilesOptions): Record<'from' | 'until', TaiNs | null> {
+export function parseFilesOptions(
+  options: FilesOptions,
+): Pick<FilesContext, 'from' | 'until' | 'withDetails'> {
   requireObject({ options });
+  const { details = false }: { readonly details?: unknown } = options;
+  if (typeof details !== 'boolean') throw new TypeError('details must be true or false');
   // The flag of `taactl check` has this name, and a period that is silently ignored would give a report of all dates.
   if ('since' in options) throw new TypeError('the start of the period is named from');
   const parseBound = (name: 'from' | 'until'): TaiNs | null =>
@@ -88,7 +92,7 @@ export function parsePeriod(options: FilesOptions): Record<'from' | 'until', Tai
   const from = parseBound('from');
   const until = parseBound('until');
   if (from !== null && until !== null && from >= until) throw new TypeError('until must be later than from');
-  return { from, until };
+  return { from, until, withDetails: details };
 }
 
 /** @throws TypeError */

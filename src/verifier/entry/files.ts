@@ -2,12 +2,17 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
-import { CheckRecorder, type CheckRecord, type TrustedTaa } from '../documents/record.js';
+import { csvOfCheck } from '../documents/output/csv.js';
+import { gatherDetails, type StampDetails } from '../documents/output/details/document.js';
+import type { Paper } from '../documents/output/paper.js';
+import { reportPage } from '../documents/output/report/html.js';
+import { CheckRecorder, type TrustedTaa } from '../documents/record.js';
 import type { DocumentResult } from '../documents/rows.js';
 import { examineDocuments } from '../examination/documents.js';
 import { FileEvidence } from '../examination/file-evidence.js';
 import { toFileAnswer, type DocumentAnswer, type DocumentContext, type FileAnswer } from './document.js';
 import { layOutFiles, type FileToCheck } from './given-files.js';
+import { requirePaperOptions, withOwnTexts, type PaperOptions } from './papers.js';
 
 /**
  * The options of `Verifier.checkFiles`. Give each date its zone: `new Date('2026-10-01T00:00+09:00')` is midnight in Japan, but
@@ -18,6 +23,8 @@ export interface FilesOptions {
   readonly from?: Date | null | undefined;
   /** The end of the period, which is not part of it. For October to December, give midnight of 1 January. */
   readonly until?: Date | null | undefined;
+  /** Adds the audits behind each stamp to the report, as `taactl check --details` does. That takes a page or two for each stamp. */
+  readonly details?: boolean | undefined;
 }
 
 /** What a check of many files says beside its answers, as plain JSON. */
@@ -37,8 +44,12 @@ export interface FilesSummary extends Omit<DocumentAnswer, keyof FileAnswer | 'c
  * works only while you ask it for something, and judges each document once. A second loop gets the same answers.
  */
 export interface FilesCheck extends AsyncIterable<FileAnswer> {
-  /** Judges the remaining documents first. */
+  /** Like `report` and `csv`, it judges the remaining documents first. */
   summary(): Promise<FilesSummary>;
+  /** The report of `taactl check --report`: one HTML file without a script, which a browser prints. */
+  report(options?: PaperOptions): Promise<string>;
+  /** The file of `taactl check --csv-file`, with a row for each stamp. Write it as UTF-8. */
+  csv(options?: PaperOptions): Promise<string>;
 }
 
 export interface FilesContext extends DocumentContext {
@@ -46,14 +57,15 @@ export interface FilesContext extends DocumentContext {
   readonly until: TaiNs | null;
   readonly geneses: readonly TrustedTaa[];
   readonly demandsOutsideDate: boolean;
+  readonly withDetails: boolean;
 }
 
 export class RunningCheck implements FilesCheck {
   readonly #context: FilesContext;
-  readonly #judging: AsyncGenerator<DocumentResult, CheckRecord>;
+  readonly #judging: AsyncGenerator<DocumentResult, Paper>;
   readonly #results: DocumentResult[] = [];
   /** The latest step, which gives the record once all is judged. A failed step fails all later ones, so no summary lacks a document. */
-  #progress: Promise<CheckRecord | null> = Promise.resolve(null);
+  #progress: Promise<Paper | null> = Promise.resolve(null);
 
   constructor(files: readonly FileToCheck[], context: FilesContext) {
     this.#context = context;
@@ -85,7 +97,17 @@ export class RunningCheck implements FilesCheck {
     };
   }
 
-  #judgeNext(): Promise<CheckRecord | null> {
+  async report(options: PaperOptions = {}): Promise<string> {
+    requirePaperOptions(options);
+    return reportPage(withOwnTexts(await this.#judgeAll(), options), options.language ?? 'en');
+  }
+
+  async csv(options: PaperOptions = {}): Promise<string> {
+    requirePaperOptions(options);
+    return csvOfCheck(withOwnTexts(await this.#judgeAll(), options), options.language ?? 'en');
+  }
+
+  #judgeNext(): Promise<Paper | null> {
     this.#progress = this.#progress.then(async (record) => {
       if (record !== null) return record;
       const step = await this.#judging.next();
@@ -96,8 +118,8 @@ export class RunningCheck implements FilesCheck {
     return this.#progress;
   }
 
-  async #judgeAll(): Promise<CheckRecord> {
-    let record: CheckRecord | null = null;
+  async #judgeAll(): Promise<Paper> {
+    let record: Paper | null = null;
     while (record === null) record = await this.#judgeNext();
     return record;
   }
@@ -106,8 +128,8 @@ export class RunningCheck implements FilesCheck {
 async function* judgeFiles(
   files: readonly FileToCheck[],
   context: FilesContext,
-): AsyncGenerator<DocumentResult, CheckRecord> {
-  const { pools, visit, now, confirmed, from, until, geneses, demandsOutsideDate } = context;
+): AsyncGenerator<DocumentResult, Paper> {
+  const { pools, visit, now, confirmed, from, until, geneses, demandsOutsideDate, withDetails } = context;
   const { folder, skippedFolders } = await layOutFiles(files);
   const examination = await examineDocuments({
     folder,
@@ -120,11 +142,21 @@ async function* judgeFiles(
     isUnfetched: visit.isUnfetched,
   });
   const recorder = new CheckRecorder(examination.folder);
+  const details = new Map<DocumentResult, readonly StampDetails[]>();
+  const source = {
+    folder,
+    hasGenesis: true,
+    demands: { confirmed, outsideDate: demandsOutsideDate },
+    evidence: { partsFor: examination.partsFor, newPlainPools: () => pools.withoutEvidence({}) },
+  };
   for await (const document of examination.documents) {
     recorder.add(document);
-    if (document.result !== null) yield document.result;
+    if (document.result === null) continue;
+    const stamps = withDetails ? await gatherDetails(document, source) : null;
+    if (stamps !== null) details.set(document.result, stamps);
+    yield document.result;
   }
-  return recorder.record({
+  const record = recorder.record({
     checkedAt: now,
     from,
     until,
@@ -134,4 +166,5 @@ async function* judgeFiles(
     demandsConfirmed: confirmed,
     ...examination.roles(),
   });
+  return withDetails ? { ...record, details } : record;
 }

@@ -12,7 +12,7 @@ import { trustedTaa, type TrustedTaa } from '../documents/record.js';
 import { unarmoured } from '../examination/kinds.js';
 import {
   parseDate,
-  parsePeriod,
+  parseFilesOptions,
   requireBytes,
   requireDocument,
   requireFiles,
@@ -146,7 +146,7 @@ export class Verifier {
   checkFiles(files: Iterable<FileToCheck>, now: Date, options: FilesOptions = {}): FilesCheck {
     return new RunningCheck(requireFiles(files), {
       ...this.#contextAt(now),
-      ...parsePeriod(options),
+      ...parseFilesOptions(options),
       geneses: this.#taas,
       demandsOutsideDate: this.#demandsOutsideDate,
     });

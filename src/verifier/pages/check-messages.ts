@@ -15,8 +15,8 @@ import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { closingLines } from '#evidence/messages/details/closing.js';
 import { timeText } from '../documents/output/table.js';
-import { reportTitle } from './check-report.js';
-import type { Headline } from './markup.js';
+import { reportTitle } from '../documents/output/report/check-report.js';
+import type { Headline } from '../documents/output/report/markup.js';
 import { fingerprintLabel } from './page-messages.js';
 
 export const checkWords = {

@@ -5,7 +5,7 @@ import { bilingual, counted, joinSentences, type Bilingual } from '#evidence/mes
 import { abridged, contradictionLine, laboratoryLine, warningsLine } from '../documents/output/summary.js';
 import type { CheckRecord } from '../documents/record.js';
 import type { DocumentResult } from '../documents/rows.js';
-import type { Headline } from './markup.js';
+import type { Headline } from '../documents/output/report/markup.js';
 
 /** Whether the document matches its stamps, and lacks an answer only because a list is missing. */
 export const awaitsList = ({ answer, integrity, rows }: DocumentResult): boolean =>

@@ -15,6 +15,3 @@ export const statusWords = {
 } as const;
 
 export const fingerprintLabel = bilingual('Fingerprint of the TAA', 'TAA の識別値');
-
-/** Symbols for readers who cannot distinguish the colours. */
-export const toneMarks = { good: '✓', doubt: '!', bad: '✕', plain: '' } as const;

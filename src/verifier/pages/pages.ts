@@ -3,15 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { toBase64 } from '#base/base64.js';
 import { bytesOf } from '#base/bytes.js';
-import { sha256 } from '#base/crypto.js';
-import { languages, type Language } from '#base/language.js';
 import { packageVersion } from '#platform/program/version.js';
 import { joinSentences } from '#evidence/messages/text.js';
-import type { CheckRecord } from '../documents/record.js';
+import { cspHash, htmlHead } from '../documents/output/report/html.js';
+import { reportStyle } from '../documents/output/report/style.js';
 import { checkWords } from './check-messages.js';
-import { reportMarkup, reportTitle, resultHeadline } from './check-report.js';
 import { genesesIn, type BuiltIn } from './outcome.js';
-import { headlineMarkup, htmlOf, tag } from './markup.js';
 import { statusWords } from './page-messages.js';
 import { statusSentences } from './status-messages.js';
 import type { PublicStatus } from './status.js';
@@ -19,30 +16,18 @@ import type { PublicStatus } from './status.js';
 const readBundle = (name: string): string =>
   readFileSync(new URL(`bundles/${name}`, import.meta.url), 'utf8');
 
-const cspHash = (text: string): string => `'sha256-${toBase64(sha256(bytesOf(text)))}'`;
-
 const END_OF_POLICY = "base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'";
 
 const needsScript =
   '<noscript><div><p>Allow this page to run its script.</p><p lang="ja">このページのスクリプトの実行を許可してください。</p></div></noscript>';
 const answer = '<div id="verdict" role="status"></div>\n<div id="sections"></div>';
 
-const head = (language: Language, title: string, policy: string, style: string): string => `<!DOCTYPE html>
-<html lang="${language}">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy}">
-<meta name="viewport" content="width=device-width">
-<title>${title}</title>
-<style>${style}</style>
-</head>`;
-
 /** @param body markup from this file; external data may be included only as Base64 */
 function page(title: string, scriptName: string, about: string, body: string, mayFetch = false): string {
   const script = readBundle(scriptName);
-  const style = readBundle('page.css');
+  const style = reportStyle + readBundle('page.css');
   const policy = `default-src 'none'; ${mayFetch ? "connect-src 'self'; " : ''}script-src ${cspHash(script)}; style-src ${cspHash(style)}; ${END_OF_POLICY}`;
-  return `${head('en', title, policy, style)}
+  return `${htmlHead('en', title, policy, style)}
 <body>
 <header>
 <h1 data-words="title">${title}</h1>
@@ -133,25 +118,6 @@ ${genesesIn({ genesis }).length === 0 ? `<div id="trust">${textField('published'
 
 /** The page for all TSAs of a published folder. Only the genesis is built in. */
 export const folderPage = (genesis: Uint8Array): string => checkPage({ genesis, isOfFolder: true });
-
-/** The report of `taactl check`. It has no script, and loads nothing. */
-export function reportPage(record: CheckRecord, language: Language): string {
-  const style = readBundle('page.css');
-  const title = reportTitle[language];
-  const headline = resultHeadline(record);
-  const verdict = tag('div', { id: 'verdict', class: headline.tone }, headlineMarkup(headline, language));
-  return `${head(language, title, `default-src 'none'; style-src ${cspHash(style)}`, style)}
-<body>
-<header><h1>${title}</h1></header>
-${htmlOf(tag('main', {}, verdict, reportMarkup(record, language, { version: packageVersion() })))}
-</body>
-</html>
-`;
-}
-
-/** Whether a file that begins with this text was made by `reportPage`. */
-export const isReportPage = (beginning: string): boolean =>
-  languages.some((language) => beginning.includes(`<title>${reportTitle[language]}</title>\n<style>`));
 
 /** Whether a file that begins with this text was made by `statusPage` or `checkPage`. */
 export const isPublicPage = (beginning: string): boolean => beginning.includes(`${END_OF_POLICY}">`);

@@ -10,8 +10,8 @@ import { twoNodes } from '../../support/taactl/two-nodes.js';
 
 const now = parseUtc('2026-12-22T16:30:00Z', builtinLeapTable) ?? undefined;
 
-const label = (given: PeriodFlags): string => {
-  const { from, to } = periodOf(given, now);
+const label = (given: PeriodFlags, zone?: string): string => {
+  const { from, to } = periodOf(given, now, '--since', zone);
   return [from, to].map((at) => (at === null ? '-' : utc(at).slice(0, 16))).join(' ');
 };
 
@@ -37,6 +37,14 @@ for (const [since, until, expected] of [
     t.is(label({ since, until }), expected);
   });
 }
+
+test("a period without a zone takes the reader's zone, and a written zone stays", (t) => {
+  const inJapan = (since: string, until: string) => label({ since, until }, 'JST');
+  t.is(inJapan('2026', '2026-12'), '2025-12-31T15:00 2026-12-31T15:00');
+  t.is(inJapan('2026-12-22 09:30', '2026-12-22'), '2026-12-22T00:30 2026-12-22T15:00');
+  t.is(inJapan('today', 'today'), '2026-12-22T15:00 2026-12-23T15:00');
+  t.is(inJapan('2026-12 UTC', '2026-12-22T01:00Z'), '2026-12-01T00:00 2026-12-22T01:00');
+});
 
 test('an invalid period is refused with the reason', (t) => {
   t.throws(() => periodOf({ since: '2026-13' }, now), { message: /--since: .*month that does not exist/ });

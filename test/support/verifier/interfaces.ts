@@ -17,7 +17,7 @@ import {
   withClaimedDocuments,
   type PageFile,
 } from '#verifier/pages/given-files.js';
-import type { Headline } from '#verifier/pages/markup.js';
+import type { Headline } from '#verifier/documents/output/report/markup.js';
 import { examine } from '#verifier/pages/outcome.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { withFiles } from '#verifier/pages/same-names.js';

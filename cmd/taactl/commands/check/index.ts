@@ -27,7 +27,7 @@ export const checkCommand = command(
     examples: [
       'taactl check invoices --evidence https://taa.example.jp/evidence/ --genesis-hash FINGERPRINT',
       'taactl check contract.pdf --genesis genesis',
-      'taactl check contract.pdf --genesis genesis --details',
+      'taactl check contract.pdf --genesis genesis --details --report contract.html',
       'taactl check invoices --save-proof --report report.html',
       'taactl check invoices --evidence tsa-1.evidence --genesis genesis --csv-file stamps.csv',
       'taactl check contract.pdf --genesis genesis --confirmed --final',
@@ -47,7 +47,7 @@ export const checkCommand = command(
       .option(
         'since',
         optionalString(
-          'only documents that were stamped from this time on: 2026 or 2026-04 (UTC), "2026-04-01 JST", R8.4.1 or 2026年度 (Japan time)',
+          'only documents that were stamped from this time on: 2026 or 2026-04 (UTC, or Japan time with --language ja), "2026-04-01 JST", R8.4.1 or 2026年度 (Japan time)',
         ),
       )
       .option('from', optionalString('the same as --since'))
@@ -96,7 +96,9 @@ export const checkCommand = command(
       )
       .option(
         'details',
-        flag('also show the audits, the permission, the signer and the doubts behind each stamp'),
+        flag(
+          'also show the audits, the permission, the signer and the doubts behind each stamp, in the report too',
+        ),
       )
       .option('report', optionalString('also write a report for an examiner into this HTML file'))
       .option('csv', flag('print a row for each stamp, for a spreadsheet'))
@@ -118,6 +120,8 @@ export const checkCommand = command(
       { since: flags.since ?? flags.from, until: flags.until },
       checkedAt,
       flags.from === undefined ? '--since' : '--from',
+      // The reader of a report in Japan time means months that begin at midnight there.
+      fileLanguage(flags) === 'ja' ? 'JST' : 'Z',
     );
     // Each file leaves only short-lived garbage. In a long run V8 would let its young generation grow by 30 MB for it.
     setFlagsFromString('--semi-space-growth-factor=1');
@@ -166,9 +170,9 @@ export const checkCommand = command(
       if (flags.saveProof && 'partsFor' in evidence)
         checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
       const details = flags.details
-        ? new (await import('./details.js')).DetailsPrinter(flags, session, language, evidence)
+        ? new (await import('./details.js')).CheckDetails(flags, evidence, folder)
         : null;
-      if (details !== null) checked = details.collect(checked, folder);
+      if (details !== null) checked = details.collect(checked);
       const circumstances = {
         checkedAt,
         from,
@@ -187,8 +191,9 @@ export const checkCommand = command(
       };
       published?.warn(session, record);
       printReport(session, csv ? 'csv' : output, language, result);
-      details?.print();
-      if (report !== undefined) await writeReport(report, record, fileLanguage(flags));
+      details?.print(session, record, language);
+      if (report !== undefined)
+        await writeReport(report, { ...record, details: details?.ofDocuments }, fileLanguage(flags));
       if (csvFile !== undefined) await writeCsv(csvFile, record, fileLanguage(flags));
       if (evidence.failure !== null) throw evidence.failure;
       session.exitCode = exitCodeOfCheck(result, flags.final);

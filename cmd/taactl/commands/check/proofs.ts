@@ -14,10 +14,9 @@ import { asClauses } from '#evidence/messages/render.js';
 import { cannotProveCurrent } from '#evidence/messages/sentences/covered.js';
 import { repeatedFields } from '#evidence/reasons/repeated-fields.js';
 import { deservesProof, type CheckedDocument } from '#verifier/documents/check.js';
-import type { Folder } from '#verifier/documents/folder.js';
+import { proofPathOf, type Folder } from '#verifier/documents/folder.js';
 import { MAX_STAMPS_OF_PROOF } from '#verifier/documents/limits.js';
-import { addTo, PROOF_EXTENSION } from '#verifier/documents/names.js';
-import type { DocumentFile } from '#verifier/documents/source.js';
+import { addTo } from '#verifier/documents/names.js';
 import type { FoundStamp } from '#verifier/documents/stamp.js';
 import { decodeProofFile, encodeProofFile } from '#evidence/proof/file.js';
 import { isLoss, keepEarlierProof, shownBy, type Shown } from './earlier-proof.js';
@@ -39,10 +38,6 @@ export interface SavedProof {
   /** What people wrote into its records. */
   readonly freeText: readonly string[];
 }
-
-/** The documents in a ZIP file share the proof file beside that ZIP file. */
-export const proofPathOf = (file: DocumentFile, { containers }: Folder): string =>
-  (containers.get(file) ?? file).name + PROOF_EXTENSION;
 
 /** Passes the documents on, and reports each proof. An altered document gets none, and keeps the one that it has. */
 export async function* savingProofs(

@@ -4,6 +4,7 @@ import { bytesOf } from '#base/bytes.js';
 import type { Language } from '#base/language.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { csvOfCheck, isCsvOfCheck } from '#verifier/documents/output/csv.js';
+import type { Paper } from '#verifier/documents/output/paper.js';
 import type { CheckRecord } from '#verifier/documents/record.js';
 import { replaceFile } from '../../../shared/output/output.js';
 import { requireOutputFile } from '../../cli/output-file.js';
@@ -17,7 +18,7 @@ const textOf = (head: Uint8Array): string => new TextDecoder().decode(head);
 export async function requireReportPath(path: string): Promise<void> {
   if (!/\.html?$/i.test(path))
     throw usageError(`--report: ${path} is not the name of an HTML file; write e.g. --report report.html`);
-  const { isReportPage } = await import('#verifier/pages/pages.js');
+  const { isReportPage } = await import('#verifier/documents/output/report/html.js');
   await requireOutputFile('--report', path, {
     name: 'the report of a check',
     headBytes: HEAD_BYTES,
@@ -25,9 +26,9 @@ export async function requireReportPath(path: string): Promise<void> {
   });
 }
 
-export async function writeReport(path: string, record: CheckRecord, language: Language): Promise<void> {
-  const { reportPage } = await import('#verifier/pages/pages.js');
-  await replaceFile(path, bytesOf(reportPage(record, language)), 0o644);
+export async function writeReport(path: string, paper: Paper, language: Language): Promise<void> {
+  const { reportPage } = await import('#verifier/documents/output/report/html.js');
+  await replaceFile(path, bytesOf(reportPage(paper, language)), 0o644);
 }
 
 /** @throws CliError usage */

@@ -5,10 +5,11 @@ import { languages, type Language } from '#base/language.js';
 import type { TaiNs } from '#base/time/types.js';
 import { basisNames } from '#evidence/messages/sentences/covered.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
+import { titleOf, type Paper } from './paper.js';
 import { hasSeveralTaas, laboratoryLine, unfetchedLine } from './summary.js';
 import type { CheckRecord } from '../record.js';
 import type { CheckRow, DocumentResult, StampKind } from '../rows.js';
-import { headwords, integrityWords, notJudgedNote, resultWord, timeText } from './table.js';
+import { headwords, integrityWords, notJudgedNote, resultWord, timeWithoutZone } from './table.js';
 
 const kindNames: Readonly<Record<StampKind, Bilingual>> = {
   document: bilingual('document time-stamp', '文書タイムスタンプ'),
@@ -74,18 +75,29 @@ const columns: readonly Column[] = [
 
 const taaColumn: Column = ['TAA', 'TAA', ({ taa }) => taa?.name ?? null];
 
+/** The caller's title and columns come last, so that the other columns keep their places. */
+function ownColumns(paper: Paper): readonly Column[] {
+  const title: Column = ['Title', '文書名', (_, result) => titleOf(paper, result)];
+  const further = (paper.columns ?? []).map(({ heading, texts }): Column => [
+    heading,
+    heading,
+    (_, result) => texts.get(result) ?? null,
+  ]);
+  return paper.titles === undefined ? further : [title, ...further];
+}
+
 /** Whether the file begins with the titles that `csvOfCheck` writes. */
 export function isCsvOfCheck(head: string): boolean {
   const titles = columns.slice(0, 5).map(([en, ja]) => bilingual(en, ja));
   return languages.some((language) => head.startsWith(titles.map((title) => title[language]).join()));
 }
 
-export function csvOfCheck(record: CheckRecord, language: Language): string {
+export function csvOfCheck(record: Paper, language: Language): string {
   const format = (value: Value): string => {
-    if (typeof value === 'bigint') return timeText(value)[language].replace(/\D+$/, '');
+    if (typeof value === 'bigint') return timeWithoutZone(value, language);
     return typeof value === 'string' ? value : (value?.[language] ?? '');
   };
-  const shown = hasSeveralTaas(record) ? [...columns, taaColumn] : columns;
+  const shown = [...columns, ...(hasSeveralTaas(record) ? [taaColumn] : []), ...ownColumns(record)];
   return csvOf([
     shown.map(([en, ja]) => format({ en, ja })),
     ...record.documents.flatMap((result) =>

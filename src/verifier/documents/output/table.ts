@@ -76,6 +76,13 @@ export const notJudgedNote = bilingual(
 
 export const timeText = (time: TaiNs): Bilingual => wholeSecond(time, builtinLeapTable);
 
+/** For a column whose heading names the zone. */
+export const timeWithoutZone = (time: TaiNs, language: Language): string =>
+  timeText(time)[language].replace(/\D+$/, '');
+
+export const dayText = (time: TaiNs, language: Language): string =>
+  timeText(time)[language].replace(/ .*/, '');
+
 /** A token that is named after its document is shown by its extension alone. */
 function stampFileText({ file, document }: CheckRow): string {
   const stem = withoutExtension(file);
@@ -154,7 +161,7 @@ export function documentCells(
   // A right clock must not make a failing document look good.
   const clockWord = (one: Shown<RowAnswer>): readonly [Tone, Bilingual] =>
     headwords[one][0] === 'good' && !isCovered(answer) ? ['plain', headwords[one][1]] : headwords[one];
-  const lastDay = certificateEnds === null ? '-' : timeText(certificateEnds)[language].replace(/ .*/, '');
+  const lastDay = certificateEnds === null ? '-' : dayText(certificateEnds, language);
   return [
     cell(beside.length === 0 ? file : `${file} (${beside.join(', ')})`),
     cell(

@@ -4,7 +4,7 @@ import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/tex
 import { abridged } from '../../documents/output/summary.js';
 import { timeText } from '../../documents/output/table.js';
 import type { Advice, FileProblem, StepAdvice } from '../../examination/advice.js';
-import { someNames } from '../check-report.js';
+import { someNames } from '../../documents/output/report/check-report.js';
 
 export function aboutFiles(files: readonly string[], text: Bilingual): Bilingual {
   if (files.length === 0) return text;

@@ -2,10 +2,10 @@
 
 import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
 import { listAdvice, stepsFor } from '../../examination/advice.js';
-import { resultHeadline } from '../check-report.js';
+import { resultHeadline } from '../../documents/output/report/check-report.js';
 import type { CheckedOnPage } from '../checking.js';
 import type { NoAnswer } from '../outcome.js';
-import type { Headline } from '../markup.js';
+import type { Headline } from '../../documents/output/report/markup.js';
 import { awaits, oneMoreStep, type Offer } from '../missing-lists.js';
 import { presentNoAnswer } from '../outcome-messages.js';
 import { adviceLine } from './advice.js';

@@ -40,7 +40,7 @@ import {
   stateOfLists,
 } from './fetching.js';
 import { FolderEvidence } from '../folder-evidence.js';
-import type { Headline } from '../markup.js';
+import type { Headline } from '../../documents/output/report/markup.js';
 import { offerText, type Offer } from '../missing-lists.js';
 import { presentAnswer, fileHashSections } from '../outcome-messages.js';
 import { showReport } from './report-drawing.js';

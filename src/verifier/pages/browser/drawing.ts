@@ -2,7 +2,12 @@
 
 import { languages, type Bilingual, type Language } from '#base/language.js';
 import type { Presentation } from '#evidence/messages/text.js';
-import { headlineMarkup, sectionMarkup, type Markup, type Tag } from '../markup.js';
+import {
+  headlineMarkup,
+  sectionMarkup,
+  type Markup,
+  type Tag,
+} from '../../documents/output/report/markup.js';
 
 /** The first match of the selector, which the markup of the page always has. */
 export function requireElement(selector: string, parent: ParentNode = document): HTMLElement {

@@ -2,7 +2,7 @@
 
 import { csvOfCheck } from '../../documents/output/csv.js';
 import type { CheckRecord } from '../../documents/record.js';
-import { reportMarkup } from '../check-report.js';
+import { reportMarkup } from '../../documents/output/report/check-report.js';
 import { element, language, nodeOf, requireElement } from './drawing.js';
 
 /** A browser needs seconds to lay out a longer table. */

@@ -278,7 +278,7 @@ test.serial('each TAA in the proof has its details, first the TAA that decided',
 });
 
 test.serial(
-  '--details goes with no output for programs, and leaves the report and the CSV file as they are',
+  '--details goes with no output for programs, reaches the report, and leaves the CSV file as it is',
   async (t) => {
     const { at, contract, weekLater } = await contractScene(t);
     const { auditor } = await weekLater();
@@ -300,7 +300,11 @@ test.serial(
       ]);
       return [readFileSync(at('a.html'), 'utf8'), readFileSync(at('a.csv'), 'utf8')];
     };
-    t.deepEqual(await filesOf('--details'), await filesOf());
+    const [plainReport = '', plainCsv] = await filesOf();
+    const [report = '', csv] = await filesOf('--details');
+    t.is(csv, plainCsv);
+    t.regex(report, /Details of .*contract\.pdf.*Audit 2.*Audit 3/);
+    t.notRegex(plainReport, /Details of/);
   },
 );
 

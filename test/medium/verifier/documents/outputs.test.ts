@@ -7,9 +7,9 @@ import {
   type CheckReport,
 } from '../../../../cmd/taactl/commands/check/output.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
-import { reportMarkup, resultHeadline } from '#verifier/pages/check-report.js';
-import { htmlOf, tag } from '#verifier/pages/markup.js';
-import { reportPage } from '#verifier/pages/pages.js';
+import { reportMarkup, resultHeadline } from '#verifier/documents/output/report/check-report.js';
+import { htmlOf, tag } from '#verifier/documents/output/report/markup.js';
+import { reportPage } from '#verifier/documents/output/report/html.js';
 import { untranslated } from '#evidence/messages/text.js';
 import type { TokenJudge } from '#verifier/index.js';
 import {

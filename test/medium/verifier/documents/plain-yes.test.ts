@@ -7,11 +7,11 @@ import { csvOfCheck } from '#verifier/documents/output/csv.js';
 import { totalsLine } from '#verifier/documents/output/summary.js';
 import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
-import { resultHeadline } from '#verifier/pages/check-report.js';
+import { resultHeadline } from '#verifier/documents/output/report/check-report.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
-import { reportPage } from '#verifier/pages/pages.js';
+import { reportPage } from '#verifier/documents/output/report/html.js';
 import { taiNs } from '#base/time/types.js';
 import { untranslated } from '#evidence/messages/text.js';
 import {

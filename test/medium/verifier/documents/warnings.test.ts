@@ -5,8 +5,8 @@ import test from 'ava';
 import { exitCodeOfCheck, printReport } from '../../../../cmd/taactl/commands/check/output.js';
 import { CHUNK_BYTES } from '#verifier/documents/source.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
-import { resultHeadline } from '#verifier/pages/check-report.js';
-import { reportPage } from '#verifier/pages/pages.js';
+import { resultHeadline } from '#verifier/documents/output/report/check-report.js';
+import { reportPage } from '#verifier/documents/output/report/html.js';
 import type { TokenJudge } from '#verifier/index.js';
 import {
   april,

@@ -11,7 +11,7 @@ import type { GivenFile } from '#verifier/pages/outcome.js';
 import { readGivenFile, readRoots, recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { oneMoreStep } from '#verifier/pages/missing-lists.js';
-import { reportPage } from '#verifier/pages/pages.js';
+import { reportPage } from '#verifier/documents/output/report/html.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';

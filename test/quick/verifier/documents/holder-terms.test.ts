@@ -6,7 +6,7 @@ import { asClauses } from '#evidence/messages/render.js';
 import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { headwords } from '#verifier/documents/output/table.js';
 import type { TokenJudge } from '#verifier/index.js';
-import { legendOf } from '#verifier/pages/check-legend.js';
+import { legendOf } from '#verifier/documents/output/report/legend.js';
 import { checkWords, headlines } from '#verifier/pages/check-messages.js';
 import { inputProblemMessages } from '#verifier/pages/input-messages.js';
 import { exampleReasons, stopBecauseOf } from '../../../support/evidence/example-reasons.js';

@@ -4,7 +4,7 @@ import test from 'ava';
 import { adaptJudge } from '#verifier/documents/check.js';
 import { packageVersion } from '#platform/program/version.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
-import { reportPage } from '#verifier/pages/pages.js';
+import { reportPage } from '#verifier/documents/output/report/html.js';
 import { untranslated } from '#evidence/messages/text.js';
 import { csvOfCheck } from '#verifier/documents/output/csv.js';
 import { countAnswers, noteLines } from '#verifier/documents/output/summary.js';

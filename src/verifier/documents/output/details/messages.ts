@@ -1,7 +1,14 @@
 /** The titles and lines of `taactl check --details`, in English and Japanese. */
 
 import { outsideDateReason } from '#evidence/answer/outside-date.js';
-import { bidiIsolate, bilingual, counted, type Bilingual, type Line } from '#evidence/messages/text.js';
+import {
+  bidiIsolate,
+  bilingual,
+  counted,
+  untranslated,
+  type Bilingual,
+  type Line,
+} from '#evidence/messages/text.js';
 import { evidenceLines } from '#evidence/messages/answers.js';
 import { asSentences } from '#evidence/messages/render.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
@@ -14,11 +21,11 @@ import { isForDocument, type JudgedStamp, type TaaDetails } from './stamps.js';
 /** Names one stamp of a document, and gives the check's answer for that stamp. @param position counted from 1 */
 export function stampTitle(
   document: string,
-  { stamp, row }: JudgedStamp,
+  row: Required<CheckRow>,
   position: number,
   count: number,
 ): Bilingual {
-  const time = timeText(stamp.time);
+  const time = row.time === null ? untranslated('-') : timeText(row.time);
   const word = isForDocument(row) ? clockWord(row) : headwords[row.answer][1];
   const which =
     count === 1

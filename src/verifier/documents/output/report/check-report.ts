@@ -1,7 +1,6 @@
-/** The result of a check as an examiner gets it: on a page, on paper, or from `taactl check --report`. */
+/** The result of a check as an examiner gets it: on a page, on paper, from `taactl check --report`, or from `taa/verify`. */
 
 import type { Language } from '#base/language.js';
-import { safeText } from '#base/safe-text.js';
 import { isCovered } from '#evidence/answer/answer.js';
 import { gravestFirst } from '#evidence/answer/rankings.js';
 import {
@@ -30,22 +29,24 @@ import {
   unfetchedLine,
   warningsLine,
   withWarnings,
-} from '../documents/output/summary.js';
-import type { CheckRecord } from '../documents/record.js';
-import { needsReview, type DocumentResult } from '../documents/rows.js';
+} from '../summary.js';
+import type { CheckRecord } from '../../record.js';
+import { needsReview, type DocumentResult } from '../../rows.js';
 import {
   listCounts,
   documentCells,
-  documentTitles,
   headwords,
   isExpired,
   notJudgedNote,
   resultWord,
   timeText,
   warned,
-  type Cell,
-} from '../documents/output/table.js';
-import { legendOf } from './check-legend.js';
+} from '../table.js';
+import { titleOf, type Paper } from '../paper.js';
+import { briefTable } from './brief-table.js';
+import { detailsMarkup } from './details.js';
+import { fullTable } from './full-table.js';
+import { legendOf } from './legend.js';
 import { sectionMarkup, tag, type Headline, type Markup, type Tag } from './markup.js';
 
 export const reportTitle = bilingual('Report on time-stamped documents', 'タイムスタンプ検証報告書');
@@ -129,14 +130,14 @@ export function someNames(files: readonly string[]): Bilingual {
   );
 }
 
-function namesLine(word: Bilingual, documents: readonly DocumentResult[]): Bilingual | null {
+function namesLine(paper: Paper, word: Bilingual, documents: readonly DocumentResult[]): Bilingual | null {
   if (documents.length === 0) return null;
-  const { en, ja } = someNames(documents.map(({ file }) => file));
+  const { en, ja } = someNames(documents.map((result) => titleOf(paper, result)));
   return bilingual(`${word.en}: ${en}`, `${word.ja}：${ja}`);
 }
 
 /** Names the documents with the gravest results, and those with warnings. */
-function attentionLines(record: CheckRecord): readonly (Bilingual | null)[] {
+function attentionLines(record: Paper): readonly (Bilingual | null)[] {
   const { documents } = record;
   const failures = listCounts(countAnswers(documents))
     .filter(([answer]) => !isCovered(answer))
@@ -144,13 +145,14 @@ function attentionLines(record: CheckRecord): readonly (Bilingual | null)[] {
     .reverse()
     .map(([answer]) =>
       namesLine(
+        record,
         resultWord(answer),
         documents.filter((one) => one.answer === answer),
       ),
     );
   return [
     ...failures,
-    namesLine(warned[1], withWarnings(record)),
+    namesLine(record, warned[1], withWarnings(record)),
     contradictionLine(record),
     unfetchedLine(record),
   ];
@@ -168,7 +170,7 @@ function chooseTitle(record: CheckRecord): keyof typeof results {
 }
 
 /** @param advice lines that say which file is wrong, and what to do */
-export function resultHeadline(record: CheckRecord, advice: readonly Bilingual[] = []): Headline {
+export function resultHeadline(record: Paper, advice: readonly Bilingual[] = []): Headline {
   const condition = bilingual(
     'This holds if the fingerprint of the TAA, below, is the published one.',
     '下記の TAA の識別値が、公表されたものと一致することが前提です。',
@@ -278,54 +280,6 @@ function notesMarkup(record: CheckRecord, language: Language): Tag {
   );
 }
 
-const cellMarkup = ({ answers, text }: Cell): readonly Markup[] => [
-  ...answers.map(([tone, word]) => tag('strong', { class: tone }, word)),
-  tag('bdi', {}, answers.length === 0 ? text : text.replace(/^[,:：]/, '')),
-];
-
-const hashMarkup = (sha256: string): Tag => tag('code', {}, `SHA-256 ${sha256}`);
-
-/** The files in a stamped ZIP file. Each has a row, so that a long list can run over printed pages. */
-function contentsMarkup(
-  { contents = [] }: DocumentResult,
-  language: Language,
-  maxFiles: number,
-  columns: number,
-): readonly Tag[] {
-  if (contents.length === 0) return [];
-  const row = (...children: readonly Markup[]): Tag =>
-    tag('tr', {}, tag('td', { colspan: String(columns) }, children));
-  const notUnpacked = tag('code', {}, bilingual('not unpacked', '未展開')[language]);
-  const rows = contents
-    .slice(0, maxFiles)
-    .map(({ file, sha256 }) =>
-      row(tag('bdi', {}, safeText(file)), sha256 === null ? notUnpacked : hashMarkup(sha256)),
-    );
-  const rest = contents.length - rows.length;
-  const more = bilingual(`${rest} more are in the printout.`, `残りの ${rest} 個は、印刷時に出力されます。`);
-  return [tag('tbody', { class: 'contents' }, rows, rest === 0 ? [] : row(more[language]))];
-}
-
-/** The reason and the hash are long, so they get a row of their own. */
-function documentMarkup(cells: readonly Cell[], sha256: string | null, titles: readonly string[]): Tag {
-  const short = cells
-    .slice(0, -1)
-    .map((cell, i) =>
-      tag(
-        'td',
-        { 'data-title': titles[i] ?? '', ...(cell.text === '-' && { class: 'none' }) },
-        cellMarkup(cell),
-      ),
-    );
-  const long = [...cells.slice(-1).flatMap(cellMarkup), ...(sha256 === null ? [] : [hashMarkup(sha256)])];
-  return tag(
-    'tbody',
-    {},
-    tag('tr', {}, short),
-    tag('tr', {}, tag('td', { colspan: String(titles.length) }, long)),
-  );
-}
-
 export interface ReportOptions {
   /** Of the program that made the check. */
   readonly version: string;
@@ -333,59 +287,64 @@ export interface ReportOptions {
   readonly maxDocuments?: number;
 }
 
-/** The head comes first, and then the documents, beginning with the problems. */
+/** Whether the report would be green if it had only this document. */
+const isGreen = (record: CheckRecord, result: DocumentResult): boolean =>
+  results[chooseTitle({ ...record, documents: [result] })].tone === 'good';
+
+/** The problems come first, beginning with the gravest. */
+function sortDocuments(paper: Paper, green: ReadonlySet<DocumentResult>): readonly DocumentResult[] {
+  const { documents, checkedAt } = paper;
+  return documents.toSorted(
+    (a, b) =>
+      Number(green.has(a)) - Number(green.has(b)) ||
+      Number(isCovered(a.answer)) - Number(isCovered(b.answer)) ||
+      (isCovered(a.answer) ? Math.sign(b.warnings.length) - Math.sign(a.warnings.length) : 0) ||
+      gravestFirst(a.answer, b.answer) ||
+      Number(isExpired(b, checkedAt)) - Number(isExpired(a, checkedAt)) ||
+      byName({ file: titleOf(paper, a) }, { file: titleOf(paper, b) }),
+  );
+}
+
+/**
+ * The head comes first, and then the documents. A screen shows each document in full. On paper a good document takes one line, unless
+ * the report lists its contents or its audits.
+ */
 export function reportMarkup(
-  record: CheckRecord,
+  paper: Paper,
   language: Language,
   { version, maxDocuments = Infinity }: ReportOptions,
 ): readonly Tag[] {
-  const { documents, checkedAt } = record;
-  const withTaa = hasSeveralTaas(record);
-  const lines = documents
-    .toSorted(
-      (a, b) =>
-        Number(isCovered(a.answer)) - Number(isCovered(b.answer)) ||
-        (isCovered(a.answer) ? Math.sign(b.warnings.length) - Math.sign(a.warnings.length) : 0) ||
-        gravestFirst(a.answer, b.answer) ||
-        Number(isExpired(b, checkedAt)) - Number(isExpired(a, checkedAt)) ||
-        byName(a, b),
-    )
-    .slice(0, maxDocuments)
-    .map((result) => ({ result, cells: documentCells(result, language, checkedAt, withTaa) }));
-  const titles = documentTitles(withTaa)
-    .slice(0, -1)
-    .map((title) => title[language]);
-  const head = tag(
-    'thead',
-    {},
-    tag(
-      'tr',
-      {},
-      titles.map((title) => tag('th', { scope: 'col' }, title)),
-    ),
-  );
-  const bodies = lines.flatMap(({ result, cells }) => [
-    documentMarkup(cells, result.sha256, titles),
-    ...contentsMarkup(result, language, maxDocuments, titles.length),
-  ]);
+  const { documents, checkedAt, details } = paper;
+  const green = new Set(documents.filter((result) => isGreen(paper, result)));
+  const sorted = sortDocuments(paper, green);
+  // A page draws the report again before it prints, and then without a limit.
+  const mayBeBrief = maxDocuments === Infinity && details === undefined;
+  const lines = sorted.slice(0, maxDocuments).map((result) => ({
+    result,
+    cells: documentCells(result, language, checkedAt, hasSeveralTaas(paper)),
+    isBrief: mayBeBrief && green.has(result) && result.contents === undefined,
+  }));
   const shortened = bilingual(
     `The table shows ${lines.length} documents, first those that need attention. The printout and the CSV file have all.`,
     `表には、確認が必要なものから順に ${lines.length} 件を表示しています。印刷と CSV には全件を出力します。`,
   );
+  const brief = lines.filter(({ isBrief }) => isBrief).map(({ result }) => result);
   const table = tag(
     'section',
-    { class: 'results' },
+    { class: brief.length === lines.length ? 'results brief' : 'results' },
     lines.length < documents.length ? tag('p', {}, shortened[language]) : [],
-    tag('table', { id: 'rows' }, head, bodies),
+    fullTable(paper, lines, language, maxDocuments),
   );
   const words = new Set(
     lines.flatMap(({ cells }) => cells.flatMap(({ answers }) => answers.map(([, word]) => word))),
   );
-  const circumstances = sectionMarkup(circumstancesSection(record, version), language);
+  const circumstances = sectionMarkup(circumstancesSection(paper, version), language);
   return [
-    tag('div', { class: 'summary' }, circumstances, totalsMarkup(record, language)),
-    notesMarkup(record, language),
+    tag('div', { class: 'summary' }, circumstances, totalsMarkup(paper, language)),
+    notesMarkup(paper, language),
     ...(lines.length === 0 ? [] : [table]),
+    ...(brief.length === 0 ? [] : [briefTable(paper, brief, language)]),
+    ...detailsMarkup(paper, sorted, language),
     sectionMarkup(
       legendOf((word) => words.has(word[language]), countShownAnswers(documents)),
       language,

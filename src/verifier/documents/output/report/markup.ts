@@ -3,7 +3,6 @@
 import type { Language } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';
 import type { Line, Presentation, Section, Tone } from '#evidence/messages/text.js';
-import { toneMarks } from './page-messages.js';
 
 export interface Tag {
   readonly name: string;
@@ -30,6 +29,16 @@ export function htmlOf(markup: Markup): string {
   );
   return `<${markup.name}${attributes.join('')}>${markup.children.map(htmlOf).join('')}</${markup.name}>`;
 }
+
+export const headRow = (headings: readonly string[]): Tag =>
+  tag(
+    'tr',
+    {},
+    headings.map((heading) => tag('th', { scope: 'col' }, heading)),
+  );
+
+/** Symbols for readers who cannot distinguish the colours. */
+export const toneMarks = { good: '✓', doubt: '!', bad: '✕', plain: '' } as const;
 
 const mark = (tone: Tone): readonly Tag[] =>
   tone === 'plain' ? [] : [tag('span', { class: 'mark', 'aria-hidden': 'true' }, toneMarks[tone])];

@@ -1,8 +1,8 @@
 /** Explains the words of a check to a reader who knows nothing of a TAA. */
 
 import { bilingual, untranslated, type Bilingual, type Line, type Section } from '#evidence/messages/text.js';
-import type { ShownTotals } from '../documents/rows.js';
-import { expired, headwords, integrityWords, resultWord, warned } from '../documents/output/table.js';
+import type { ShownTotals } from '../../rows.js';
+import { expired, headwords, integrityWords, resultWord, warned } from '../table.js';
 
 const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: string, ja: string])[] = [
   [

@@ -1,0 +1,22 @@
+/** What the report and the CSV file show beyond the record of a check: the reader's own words for each document, and the audits. */
+
+import type { CheckRecord } from '../record.js';
+import type { DocumentResult } from '../rows.js';
+import type { StampDetails } from './details/document.js';
+
+/** A further column, such as the supplier or the amount. Its texts are the caller's, and only ever become text. */
+export interface OwnColumn {
+  readonly heading: string;
+  readonly texts: ReadonlyMap<DocumentResult, string>;
+}
+
+export interface Paper extends CheckRecord {
+  /** What people call each document. A document without a title goes by the name of its file. */
+  readonly titles?: ReadonlyMap<DocumentResult, string> | undefined;
+  readonly columns?: readonly OwnColumn[];
+  /** The evidence behind each stamp, for the documents that match their stamps. Absent unless the reader has asked for it. */
+  readonly details?: ReadonlyMap<DocumentResult, readonly StampDetails[]> | undefined;
+}
+
+export const titleOf = ({ titles }: Paper, result: DocumentResult): string =>
+  titles?.get(result) ?? result.file;
