@@ -1,13 +1,6 @@
 /** `taa-agent check`: prints one line for each finding. On a terminal, a sentence that sums them up comes first. */
 
-import {
-  checkConfigFile,
-  checkHost,
-  checkLog,
-  checkOwnFiles,
-  checkTokens,
-  serviceCode,
-} from '#agent/check.js';
+import { checkAll, serviceCode } from '#agent/check.js';
 import type { AgentConfig } from '#agent/config.js';
 import { checkNextStart } from '#agent/next-start.js';
 import { statusWords, type AgentFinding } from '#agent/core/status.js';
@@ -20,13 +13,7 @@ const LEVEL_WIDTH = 8;
 
 /** @returns the exit code */
 export async function check(config: AgentConfig): Promise<number> {
-  const findings = [
-    ...checkConfigFile(config),
-    await checkOwnFiles(config),
-    ...(await checkHost(config)),
-    ...(await checkTokens(config)),
-    ...(await checkLog(config)),
-  ];
+  const findings = await checkAll(config);
   process.stdout.write(checkText(findings, config.plainClock, process.stdout));
   return findings.some(({ level }) => level === 'problem') ? 1 : 0;
 }

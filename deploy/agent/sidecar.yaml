@@ -54,7 +54,7 @@ spec:
       volumes:
         - { name: configuration, configMap: { name: taa-agent } }
         # The agent stays closed until the machine's chrony.conf has "maxslewrate 500" or less. Where pods may not mount this folder,
-        # remove the volume and check that yourself.
+        # remove the volume; the tokens of an outage then stay unconfirmed.
         - { name: chrony, hostPath: { path: /etc/chrony, type: Directory } }
   volumeClaimTemplates:
     - metadata: { name: state }

@@ -28,6 +28,17 @@ import { listAnnouncedFiles, readTokenState } from './tokens/files.js';
 import { probeTransport } from './tokens/probe-transport.js';
 import { REWRITE_MS } from './tokens/state-writer.js';
 
+/** All findings of `taa-agent check`. */
+export async function checkAll(config: AgentConfig): Promise<readonly AgentFinding[]> {
+  const ofFiles = [...checkConfigFile(config), await checkOwnFiles(config), ...(await checkHost(config))];
+  const isSlewProblem = ({ level, code }: AgentFinding): boolean =>
+    level === 'problem' && code === 'CHRONY_SLEW';
+  // An agent that chrony's file has closed would only repeat the problem of that file.
+  const isRepetition = (found: AgentFinding): boolean => isSlewProblem(found) && ofFiles.some(isSlewProblem);
+  const ofTokens = (await checkTokens(config)).filter((found) => !isRepetition(found));
+  return [...ofFiles, ...ofTokens, ...(await checkLog(config))];
+}
+
 /** Only notes, because the agent may have worked with these values for years. The agent logs them at every start. */
 export const checkConfigFile = ({ warnings }: AgentConfig): readonly AgentFinding[] =>
   warnings.map((warning) => finding('note', 'COMMENT_IN_VALUE', warning));

@@ -6,13 +6,12 @@ import { isLoopback } from '#base/loopback.js';
 import { queryChronyd } from '#clock/chronyd/query.js';
 import { shortAddress } from '#clock/core/packets/chronyd-packets.js';
 import {
-  findChronyFile,
   readClockAdjustments,
   readInBackground,
   type ClockAdjustments,
 } from '#platform/files/chrony/configuration.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
-import { coveredSlewPpm, judgeSlew } from '#sdk/chrony-slew.js';
+import { chronyFilesOf, judgeSlew, type SlewVerdict } from '#sdk/chrony-slew.js';
 import { listDirectory } from '#sdk/store/certificate-store.js';
 import type { AgentConfig } from './config.js';
 import { finding } from './core/findings.js';
@@ -24,9 +23,6 @@ const NTP_PORT = 123;
 const FOLLOW_THE_NODES =
   'It slews the monotonic clock from which the agent derives its time, so the two would correct each other. Let it follow the nodes, and add "noselect" to a line that only monitors the agent';
 
-const chronyFileOf = ({ chrony }: AgentConfig): string | undefined =>
-  chrony.configuration ?? findChronyFile();
-
 const isSameHost = (host: string, agent: HostPort): boolean =>
   isIP(host) === 0 ? isLoopback(host) : shortAddress(host) === shortAddress(agent.host);
 
@@ -35,20 +31,28 @@ const withoutChronyd = (cause: string): AgentFinding =>
   finding(
     'note',
     'CHRONY_SLEW',
-    `${cause}; whatever disciplines this host's clock must slew it by at most ${coveredSlewPpm()} ppm`,
+    `${cause}, so nothing shows how fast this host's clock is slewed. On Linux, the tokens of an outage or of a slow signer then stay unconfirmed; chrony with "maxslewrate 500" avoids that`,
   );
 
 export async function checkChronyFiles(config: AgentConfig): Promise<readonly AgentFinding[]> {
   if (!config.chrony.runs) return [withoutChronyd('the configuration states that no chronyd runs')];
-  const verdict = await judgeSlew({ file: chronyFileOf(config) });
-  if (verdict.kind === 'noFile') return [withoutChronyd('no chrony.conf was found')];
-  if (verdict.kind === 'unreadable') return [finding('problem', 'CHRONY_SLEW', verdict.detail)];
-  const { file, adjustments } = verdict;
+  const verdicts = await judgeSlew({ file: config.chrony.configuration ?? undefined });
+  if (verdicts.length === 0) return [withoutChronyd('no chrony.conf was found')];
+  return (await Promise.all(verdicts.map((verdict) => checkFile(verdict, config.ntp)))).flat();
+}
+
+async function checkFile(verdict: SlewVerdict, ntp: HostPort | null): Promise<readonly AgentFinding[]> {
+  const { file } = verdict;
   const slew =
     verdict.kind === 'covered'
-      ? finding('ok', 'CHRONY_SLEW', `${file} lets chronyd slew the clock by ${adjustments.maxSlewPpm} ppm`)
+      ? finding(
+          'ok',
+          'CHRONY_SLEW',
+          `${file} lets chronyd slew the clock by ${verdict.adjustments.maxSlewPpm} ppm`,
+        )
       : finding('problem', 'CHRONY_SLEW', `${verdict.slew.reason}; ${verdict.slew.remedy}`);
-  return [slew, ...checkSteps(file, adjustments), ...(await checkConfiguredSources(file, config.ntp))];
+  if (verdict.kind === 'unreadable') return [slew];
+  return [slew, ...checkSteps(file, verdict.adjustments), ...(await checkConfiguredSources(file, ntp))];
 }
 
 function checkSteps(
@@ -93,7 +97,8 @@ export async function checkRunningChronyd(config: AgentConfig): Promise<readonly
     return [finding('note', 'CHRONY_SOURCES', message)];
   }
   // chronyd does not say the port of a source. A file may show that another server has the agent's address.
-  const configured = await readConfiguredSources(chronyFileOf(config));
+  const files = chronyFilesOf(chrony.configuration ?? undefined);
+  const configured = (await Promise.all(files.map(readConfiguredSources))).flat();
   const isOtherServer = configured.some(({ host, port }) => isSameHost(host, ntp) && port !== ntp.port);
   const isFollowed = [view.selected, ...view.combined].some((source) =>
     isSameHost(source?.address ?? '', ntp),
@@ -110,7 +115,7 @@ export async function checkRunningChronyd(config: AgentConfig): Promise<readonly
 }
 
 /** The NTP servers that chronyd's files let it follow. */
-async function readConfiguredSources(configuration: string | undefined): Promise<readonly HostPort[]> {
+async function readConfiguredSources(configuration: string): Promise<readonly HostPort[]> {
   const sources: HostPort[] = [];
   const readText = async (file: string, isSourceFile = false): Promise<string> => {
     const text = await readInBackground.readText(file);
@@ -128,8 +133,7 @@ async function readConfiguredSources(configuration: string | undefined): Promise
     return text;
   };
   try {
-    if (configuration !== undefined)
-      await readClockAdjustments(configuration, { ...readInBackground, readText });
+    await readClockAdjustments(configuration, { ...readInBackground, readText }, 'ignore');
   } catch {
     // An unreadable configuration is a finding already, and the running chronyd is asked for the rest.
   }

@@ -26,11 +26,13 @@ export async function checkNextStart(config: AgentConfig): Promise<readonly Agen
 
 async function checkSlew(config: AgentConfig): Promise<readonly AgentFinding[]> {
   const settings = slewSettingsOf(chronyConfigurationOf(config), isLaboratory(config));
-  const verdict = settings && (await judgeSlew(settings));
-  if (verdict?.kind !== 'tooFast') return [];
-  const { reason, remedy } = verdict.slew;
-  const message = `the agent will stay closed after its next start: ${reason}; ${remedy}. If no chronyd runs on this host, add "chrony: { runs: false }" to agent.yaml instead`;
-  return [finding('problem', 'CHRONY_SLEW', message)];
+  const verdicts = settings === null ? [] : await judgeSlew(settings);
+  return verdicts
+    .filter((verdict) => verdict.kind !== 'covered')
+    .map(({ slew: { reason, remedy } }) => {
+      const message = `the agent will stay closed after its next start: ${reason}; ${remedy}. If no chronyd runs on this host, add "chrony: { runs: false }" to agent.yaml instead`;
+      return finding('problem', 'CHRONY_SLEW', message);
+    });
 }
 
 function isLaboratory(config: AgentConfig): boolean {

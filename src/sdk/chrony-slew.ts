@@ -8,11 +8,12 @@
 
 import { messageOf } from '#base/thrown.js';
 import {
-  findChronyFile,
+  findChronyFiles,
   readClockAdjustments,
   readInBackground,
   type ClockAdjustments,
 } from '#platform/files/chrony/configuration.js';
+import { findMalformedLine } from '#platform/files/chrony/directives.js';
 import type { FastSlew } from './core/interlock.js';
 import { DEFAULT_RATE_ERROR_PPB } from './core/time-bound.js';
 
@@ -24,7 +25,7 @@ export const coveredSlewPpm = (rateErrorPpb = DEFAULT_RATE_ERROR_PPB): number =>
   (rateErrorPpb - CRYSTAL_PPB) / 1000;
 
 export interface SlewSettings {
-  /** Undefined: the file is looked for in the usual places. */
+  /** Undefined: the files in the usual places are judged. */
   readonly file: string | undefined;
   readonly rateErrorPpb?: number | undefined;
 }
@@ -43,34 +44,50 @@ export function slewSettingsOf(
   return { file: configuration, rateErrorPpb };
 }
 
-interface WholeFile {
-  readonly file: string;
-  readonly adjustments: ClockAdjustments;
-}
+/** The verdict about one file, with all that it includes. `slew` is what closes the interlock. */
+export type SlewVerdict = { readonly file: string } & (
+  | { readonly kind: 'covered'; readonly adjustments: ClockAdjustments; readonly slew: null }
+  | { readonly kind: 'tooFast'; readonly adjustments: ClockAdjustments; readonly slew: FastSlew }
+  /** What was read proves nothing, because the last `maxslewrate` counts. */
+  | { readonly kind: 'unreadable'; readonly slew: FastSlew }
+);
 
-export type SlewVerdict =
-  | { readonly kind: 'noFile' }
-  /** The file, or one that it includes. What was read proves nothing, because the last `maxslewrate` counts. */
-  | { readonly kind: 'unreadable'; readonly detail: string }
-  | ({ readonly kind: 'covered' } & WholeFile)
-  | ({ readonly kind: 'tooFast'; readonly slew: FastSlew } & WholeFile);
+export const chronyFilesOf = (named: string | undefined): readonly string[] =>
+  named === undefined ? findChronyFiles() : [named];
 
-/** Never rejects, and does not wait for ever for a file that hangs. */
-export async function judgeSlew({
+/** One verdict for each file that the host has. Never rejects, and does not wait for ever for a file that hangs. */
+export function judgeSlew({
   file: named,
   rateErrorPpb = DEFAULT_RATE_ERROR_PPB,
-}: SlewSettings): Promise<SlewVerdict> {
-  let file: string | undefined;
+}: SlewSettings): Promise<readonly SlewVerdict[]> {
+  return Promise.all(chronyFilesOf(named).map((file) => judgeFile(file, rateErrorPpb)));
+}
+
+class MalformedLineError extends Error {}
+
+async function readWellFormedText(file: string): Promise<string> {
+  const text = await readInBackground.readText(file);
+  const line = findMalformedLine(text);
+  if (line !== undefined)
+    throw new MalformedLineError(`${file} has the malformed line ${JSON.stringify(line)}`);
+  return text;
+}
+
+async function judgeFile(file: string, rateErrorPpb: number): Promise<SlewVerdict> {
   let adjustments: ClockAdjustments;
   try {
-    // Under `node --permission`, even looking for a file throws.
-    file = named ?? findChronyFile();
-    if (file === undefined) return { kind: 'noFile' };
-    adjustments = await readClockAdjustments(file, readInBackground);
+    const access = { ...readInBackground, readText: readWellFormedText };
+    adjustments = await readClockAdjustments(file, access, 'ignore');
   } catch (error) {
-    return { kind: 'unreadable', detail: `chronyd's maxslewrate is not known: ${messageOf(error)}` };
+    const reason = `chronyd's maxslewrate is not known: ${messageOf(error)}`;
+    const remedy =
+      error instanceof MalformedLineError
+        ? 'write that line with plain spaces and without a comment after it, and restart chronyd'
+        : `let the account of this program read ${file} and all that it includes`;
+    return { kind: 'unreadable', file, slew: { reason, remedy } };
   }
-  if (adjustments.maxSlewPpm <= coveredSlewPpm(rateErrorPpb)) return { kind: 'covered', file, adjustments };
+  if (adjustments.maxSlewPpm <= coveredSlewPpm(rateErrorPpb))
+    return { kind: 'covered', file, adjustments, slew: null };
   const slew = {
     reason: `${file} lets chronyd slew the clock by ${adjustments.maxSlewPpm} ppm, so leases and the times of tokens may be wrong`,
     remedy: remedyFor(file, rateErrorPpb),

@@ -149,6 +149,7 @@ export class TsaClient {
         auditEvery: options.auditEvery,
         hasOwnClock: options.clock !== null,
         acknowledgesStops: options.acknowledgesStops,
+        canBeSlewed: process.platform === 'linux',
         cadence: durNs(BigInt(TICK_MS) * NS_PER_MS),
       },
       this.#ports(),

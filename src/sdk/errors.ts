@@ -36,7 +36,7 @@ const ownRemedies = {
   CHRONY_SLEW:
     'If chronyd reads another file or does not run on this host, say so with `chrony.configuration` or `chrony.runs` in agent.yaml, or with the option `chronyConfiguration` of the SDK.',
   CHRONY_UNREADABLE:
-    "Let this program read chrony's files. Until then, make sure yourself that `maxslewrate` is low enough, because a faster slew would go unnoticed.",
+    "Let this program read chrony's files, and correct a malformed line. After each start, the interlock stays closed until they have been read.",
   NO_SECOND_SITE:
     'Let this host reach the nodes of at least two sites. Until then, a false time of the one node would not be noticed.',
   NODE_OUTVOTED: 'Tell the operator of the TAA. The client uses the other nodes.',

@@ -64,8 +64,9 @@ export interface ConnectOptions {
   readonly rateErrorPpb?: number;
   /**
    * The file that this host's chronyd reads, or `false` to state that no chronyd runs. While the file allows a faster slew than
-   * `rateErrorPpb` covers, the interlock is closed with `CHRONY_SLEW`. Default: `/etc/chrony/chrony.conf`, or else `/etc/chrony.conf`,
-   * if one of them exists. With the genesis of a laboratory, only a file that is named here is read.
+   * `rateErrorPpb` covers, or has never been read, the interlock is closed with `CHRONY_SLEW`. On Linux without such a file, a token can be
+   * confirmed only within about five times the limit. Default: `/etc/chrony/chrony.conf` and `/etc/chrony.conf`, or `/usr/etc/chrony.conf`
+   * in place of the latter, as far as they exist. With the genesis of a laboratory, only a file that is named here is read.
    */
   readonly chronyConfiguration?: string | false;
   /** Write the certificate (`.p7m`) and its chain (`.pem`) beside each receipt, for verification with OpenSSL. Default: false. */

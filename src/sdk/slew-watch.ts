@@ -2,7 +2,7 @@
  * Follows the host's chrony.conf while a client runs, because chrony may be installed or its file replaced at any time.
  *
  * An editor leaves the file empty or missing for a moment, so a change counts only if two polls in a row agree. A file that cannot be read
- * changes nothing: it closes no interlock, and it does not show that a fast slew was mended.
+ * closes the interlock, unless it limited the slew when it was last read: chronyd goes on with the rate that it has.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -21,8 +21,10 @@ export class SlewWatch {
   readonly #settings: SlewSettings;
   readonly #listener: SlewListener;
   /** What the last poll has found; null before the first. */
-  #seen: SlewVerdict | null = null;
-  #told: SlewVerdict | null = null;
+  #seen: readonly SlewVerdict[] | null = null;
+  #told: readonly SlewVerdict[] | null = null;
+  /** The files that limited the slew when they were last read. */
+  #limiting: ReadonlySet<string> = new Set();
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
@@ -33,13 +35,13 @@ export class SlewWatch {
 
   /** Reads the files now, and again every few seconds. The first verdict counts at once. Never rejects. */
   async poll(): Promise<void> {
-    const verdict = await judgeSlew(this.#settings);
+    const verdicts = await judgeSlew(this.#settings);
     if (this.#isClosed) return;
-    const isSettled = this.#seen === null || isDeepStrictEqual(verdict, this.#seen);
-    this.#seen = verdict;
+    const isSettled = this.#seen === null || isDeepStrictEqual(verdicts, this.#seen);
+    this.#seen = verdicts;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => void this.poll(), POLL_MS).unref();
-    if (isSettled && !isDeepStrictEqual(verdict, this.#told)) this.#tell(verdict);
+    if (isSettled && !isDeepStrictEqual(verdicts, this.#told)) this.#tell(verdicts);
   }
 
   close(): void {
@@ -47,11 +49,16 @@ export class SlewWatch {
     clearTimeout(this.#timer);
   }
 
-  #tell(verdict: SlewVerdict): void {
-    this.#told = verdict;
-    if (verdict.kind === 'unreadable')
-      this.#listener.error(new SdkError('CHRONY_UNREADABLE', verdict.detail));
-    else
-      this.#listener.handle({ kind: 'slewJudged', slew: verdict.kind === 'tooFast' ? verdict.slew : null });
+  #tell(verdicts: readonly SlewVerdict[]): void {
+    this.#told = verdicts;
+    const limits = ({ kind, file }: SlewVerdict): boolean =>
+      kind === 'covered' || (kind === 'unreadable' && this.#limiting.has(file));
+    const objection = verdicts.find((verdict) => !limits(verdict));
+    this.#limiting = new Set(verdicts.filter(limits).map(({ file }) => file));
+    for (const verdict of verdicts)
+      if (verdict.kind === 'unreadable')
+        this.#listener.error(new SdkError('CHRONY_UNREADABLE', verdict.slew.reason));
+    const isLimited = verdicts.length > 0 && objection === undefined;
+    this.#listener.handle({ kind: 'slewJudged', slew: objection?.slew ?? null, isLimited });
   }
 }

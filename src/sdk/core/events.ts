@@ -135,8 +135,13 @@ export type ClientEvent =
     }
   /** `other` names another program that uses the store; null if there is none. */
   | { readonly kind: 'storeUser'; readonly other: string | null }
-  /** What the host's chrony.conf allows; null if it allows no more than the time bound covers, or there is no such file. */
-  | { readonly kind: 'slewJudged'; readonly slew: FastSlew | null }
+  | {
+      readonly kind: 'slewJudged';
+      /** Null if chrony's files allow no more than the time bound covers, or there is no such file. */
+      readonly slew: FastSlew | null;
+      /** The host has such a file, and each of them limits the slew. */
+      readonly isLimited: boolean;
+    }
   /** The nodes to connect to from now on, in their order of preference; never empty. */
   | { readonly kind: 'nodesChanged'; readonly nodes: readonly string[] }
   /** Replaces what the program has stated about its units. Certificates are in DER. */

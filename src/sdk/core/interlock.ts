@@ -7,7 +7,7 @@
  * - That audit was requested after the interlock last closed. The mere end of a lease does not count as
  *   closing here.
  * - A node has confirmed, since this program started, that no stop order is in force.
- * - The host's chrony.conf is not known to allow a faster slew than the time bound covers (../chrony-slew.ts).
+ * - The host's chrony.conf, if there is one, was read and allows no faster slew than the time bound covers (../chrony-slew.ts).
  *
  * Closing takes effect at once and needs no network. Opening needs a session, an audit and a verification.
  *
@@ -161,7 +161,7 @@ export interface ClockJump {
   readonly isStall: boolean;
 }
 
-/** What the host's chrony.conf allows beyond the assumed rate error, and how to mend that file. */
+/** What the host's chrony.conf allows or may allow beyond the assumed rate error, and how to mend that file. */
 export interface FastSlew {
   readonly reason: string;
   readonly remedy: string;

@@ -47,7 +47,9 @@ import { SiteComparison, type SecondSite } from './site-comparison.js';
 import { SlowPath } from './link/slow-path.js';
 import { stopStatement } from './statements.js';
 import { StopOrderHandler } from './stop-orders.js';
+import { boundOf, hull, type TimeExchange } from './time-bound.js';
 import { TimeQueries } from './time-queries.js';
+import { AssumedSlew } from './tokens/assumed-slew.js';
 import type { Comparison } from './tokens/confirmation.js';
 import { TokenLog, type TokenLogStatus } from './tokens/token-log.js';
 import type { FalseTime } from './unconfirmed-times.js';
@@ -64,6 +66,8 @@ export interface SessionSettings {
   readonly hasOwnClock: boolean;
   /** False if the program cannot stop its TSA. Default: true. */
   readonly acknowledgesStops?: boolean;
+  /** True on Linux, where a correction of the host's clock also slews the monotonic clock. */
+  readonly canBeSlewed: boolean;
   /** Length of a tick. */
   readonly cadence: DurNs;
 }
@@ -90,6 +94,7 @@ export class ClientSession {
   readonly #ownClock: OwnClockCheck;
   readonly #reports: DeviceReports;
   readonly #sites: SiteComparison;
+  readonly #slew: AssumedSlew;
   readonly #tokens: TokenLog;
   #isDraining = false;
   #closed = false;
@@ -127,7 +132,8 @@ export class ClientSession {
     const components = { ports, course: schedule, interlock, stops, endpoints, link, evidence, effects };
     const isClockSettled = (now: MonoNs): boolean =>
       !clock.isWithheld && (settings.hasOwnClock || clock.isSettled(now));
-    this.#tokens = new TokenLog(ports, effects, clock.ratePpb);
+    this.#slew = new AssumedSlew(clock.ratePpb, settings.canBeSlewed);
+    this.#tokens = new TokenLog(ports, effects, clock.ratePpb, this.#slew);
     const isHeldBack = (now: MonoNs): boolean =>
       this.#isDraining || this.#tokens.holdsAuditsBack(clock.proven(now)?.earliest ?? null);
     const beforeRequest = (now: MonoNs): void => this.#sendLists(now, true);
@@ -213,7 +219,8 @@ export class ClientSession {
     const { session } = this.#link;
     if (session === null) return this.#link.isDue(now);
     const { queries, askAgainAt } = session;
-    if (this.#isTimeQueryDue(queries, now) || this.#schedule.due(now)) return true;
+    if (this.#isTimeQueryDue(queries, now) || this.#schedule.due(now) || this.#sites.isHedgeDue(now))
+      return true;
     if (askAgainAt !== null && askAgainAt <= now) return true;
     // Report promptly when the interlock opens or closes, because the program may be waiting for that.
     return this.#lastStatus.open ? this.#lastStatus.permission.until <= now : this.#interlock.mayOpen(now);
@@ -289,6 +296,7 @@ export class ClientSession {
         this.#link.setOwnsStore(event.other === null);
         break;
       case 'slewJudged':
+        this.#slew.judged(event.isLimited, now);
         if (this.#interlock.setFastSlew(event.slew)) this.#schedule.scheduleNow(now);
         break;
       case 'announce':
@@ -369,7 +377,9 @@ export class ClientSession {
     if (this.#failOverIfNeeded(session, now)) return;
     if (this.#isTimeQueryDue(queries, now)) {
       if (this.#tokens.isComparisonDue(now)) {
-        this.#tokens.comparisonBegun(now);
+        // Half a tick early, or a tick that comes a moment too soon would put the comparison off by a whole tick.
+        const interval = this.#slew.comparisonInterval(session.policy.limit, now);
+        this.#tokens.comparisonBegun(now + interval - this.#settings.cadence / 2n);
         // The answer to this time query then begins a comparison with the other sites.
         this.#sites.scheduleNow();
       }
@@ -546,7 +556,7 @@ export class ClientSession {
       if (!this.#clock.isWithheld) this.#sites.scheduleNow();
     }
     if (answer.result !== 'notServing' && answer.result !== 'impossible')
-      this.#onClaim(session, answer.sent, now);
+      this.#onClaim(session, { ...message, sent: answer.sent, arrived: now });
     if (answer.result === 'first') this.#ownClock.setLimit(null);
     if (answer.result === 'agrees' || answer.result === 'contradicts') {
       this.#ownClock.setLimit(policy.limit);
@@ -557,12 +567,23 @@ export class ClientSession {
   }
 
   /** Handles the time that the session's node has just told, before another site has confirmed it. */
-  #onClaim({ node, policy }: LiveSession, askedAt: MonoNs, now: MonoNs): void {
+  #onClaim({ node, policy }: LiveSession, exchange: TimeExchange): void {
+    const { sent: askedAt, arrived: now } = exchange;
     this.#sites.claimed(node, askedAt, this.#schedule.interval(policy), now);
-    const time = this.#clock.claim(now);
-    if (time === null) return;
-    this.#compared({ askedAt, time, onlyNode: this.#sites.hasSeveralSites() ? node : null }, now);
+    const claim = this.#clock.claim(now);
+    if (claim === null) return;
+    if (this.#sites.hasSeveralSites()) this.#compared({ askedAt, time: claim, onlyNode: node }, now);
+    else this.#compared({ askedAt, time: this.#timeOfOnlySite(claim, exchange), onlyNode: null }, now);
     this.#settleInheritedByOneSite(now);
+  }
+
+  /**
+   * The claim is narrowed by earlier answers, so it may miss the true time while the clock is slewed fast. The newest answer does not. With
+   * several sites, the answer of the second site serves that purpose.
+   */
+  #timeOfOnlySite(claim: TaiInterval, exchange: TimeExchange): TaiInterval {
+    if (!this.#slew.isUnlimitedSince(exchange.arrived)) return claim;
+    return hull(claim, boundOf(exchange, this.#clock.ratePpb) ?? claim);
   }
 
   /**

@@ -21,7 +21,7 @@ import type { Effects } from './effects.js';
 import type { Endpoints } from './link/endpoints.js';
 import type { ClientEvent } from './events.js';
 import type { Interlock } from './interlock.js';
-import { boundOf, gapBetween, type DatedInterval } from './time-bound.js';
+import { boundOf, gapBetween, hull, type DatedInterval } from './time-bound.js';
 
 /** After this time without an answer, the remaining sites are asked too. */
 const HEDGE_AFTER = 250n * NS_PER_MS;
@@ -33,6 +33,8 @@ const LONGEST_FIRST_HEDGE = NS_PER_S;
 const SHORTEST_PAUSE = NS_PER_S;
 /** At the default rate error, a node can move the time by 36 ms between two rounds. */
 const LONGEST_PAUSE = MINUTE;
+/** A site that has answered in place of the nearest one is asked first for so long, or each round would wait for a lost site. */
+const STAND_IN_FOR = MINUTE;
 /** A wider answer would agree with a false time too. */
 const MAX_AGREEING_WIDTH = 500n * NS_PER_MS;
 
@@ -56,6 +58,7 @@ interface Round {
   readonly askedAt: MonoNs;
   readonly beganAt: MonoNs;
   readonly hedgeAfter: bigint;
+  readonly firstAsked: string | undefined;
   readonly unasked: string[];
   readonly awaited: Set<string>;
   readonly dissent: Map<string, DatedInterval>;
@@ -78,6 +81,7 @@ export class SiteComparison {
   #status: SecondSite = 'pending';
   #round: Round | null = null;
   #rounds = 0;
+  #standIn: { readonly node: string; readonly until: bigint } | null = null;
   /** Null: the next round is due at once. */
   #lastRoundAt: MonoNs | null = null;
 
@@ -127,6 +131,7 @@ export class SiteComparison {
     const pause = clock.isWithheld ? SHORTEST_PAUSE : clamp<bigint>(every, SHORTEST_PAUSE, LONGEST_PAUSE);
     if (this.#lastRoundAt !== null && now - this.#lastRoundAt < pause) return;
     this.#rounds += 1;
+    const unasked = this.#sitesToAsk(node, now);
     this.#round = {
       id: this.#rounds,
       node,
@@ -136,7 +141,8 @@ export class SiteComparison {
         this.#rounds === 1
           ? clamp((now - this.#startedAt) / 2n, HEDGE_AFTER, LONGEST_FIRST_HEDGE)
           : HEDGE_AFTER,
-      unasked: this.#otherSites(node),
+      firstAsked: unasked[0],
+      unasked,
       awaited: new Set(),
       dissent: new Map(),
     };
@@ -148,9 +154,14 @@ export class SiteComparison {
     this.#lastRoundAt = null;
   }
 
+  /** Whether a round has waited long enough for its first site, and can ask others. */
+  isHedgeDue(now: MonoNs): boolean {
+    const round = this.#round;
+    return round !== null && round.unasked.length > 0 && now - round.beganAt >= round.hedgeAfter;
+  }
+
   tick(now: MonoNs): void {
-    if (this.#round !== null && now - this.#round.beganAt >= this.#round.hedgeAfter)
-      this.#ask(this.#round, Infinity, now);
+    if (this.#round !== null && this.isHedgeDue(now)) this.#ask(this.#round, Infinity, now);
   }
 
   /** @returns the majority, if this answer completes one */
@@ -199,6 +210,7 @@ export class SiteComparison {
         true,
       );
     }
+    if (second !== round.firstAsked) this.#standIn = { node: second, until: now + STAND_IN_FOR };
     this.#end(round);
     this.#accept(widened(time, clock.margin, now), 'agrees');
   }
@@ -284,6 +296,13 @@ export class SiteComparison {
     );
   }
 
+  #sitesToAsk(node: string, now: MonoNs): string[] {
+    const others = this.#otherSites(node);
+    const standIn = this.#standIn;
+    if (standIn === null || now >= standIn.until || !others.includes(standIn.node)) return others;
+    return [standIn.node, ...others.filter((other) => other !== standIn.node)];
+  }
+
   /** The nodes of other sites than that of this node, the best first. */
   #otherSites(node: string): string[] {
     const siteOf = this.#components.sites();
@@ -297,11 +316,6 @@ export class SiteComparison {
     return new Set(this.#components.sites().values()).size > 1;
   }
 }
-
-const hull = (a: TaiInterval, b: TaiInterval): TaiInterval => ({
-  earliest: a.earliest < b.earliest ? a.earliest : b.earliest,
-  latest: a.latest > b.latest ? a.latest : b.latest,
-});
 
 /** Without the margin, a second site could close the interlock by an answer that barely touches the claim. */
 const widened = ({ earliest, latest }: TaiInterval, margin: bigint, at: MonoNs): DatedInterval => ({

@@ -6,8 +6,7 @@
 
 import type { MonoNs, TaiInterval } from '#base/time/types.js';
 import type { TokenFault } from '#evidence/device-reports.js';
-import { errorOfCheck } from './tokens/confirmation.js';
-import type { TimeCheck } from './tokens/token-entry.js';
+import { errorOfCheck, type TimeCheck } from './tokens/token-entry.js';
 import { withMargin } from './unconfirmed-times.js';
 
 export class SuspectedPause {

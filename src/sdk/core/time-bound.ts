@@ -27,8 +27,9 @@ export interface DatedInterval extends TaiInterval {
 export type ExchangeResult = 'first' | 'agrees' | 'contradicts' | 'impossible';
 
 /**
- * ntpd and systemd-timesyncd slew Linux's monotonic clock by up to 500 ppm, on top of the crystal's own error. chronyd does so
- * only with `maxslewrate 500` or less: its default is 83,333 ppm, at which the interval may miss the true time. ../chrony-slew.ts checks that.
+ * Covers the crystal's own error, and a slew of Linux's monotonic clock by 500 ppm. chronyd keeps to that with `maxslewrate 500`, which
+ * ../chrony-slew.ts checks. While another program slews faster, the interval may miss the true time, so ./tokens/assumed-slew.ts confirms
+ * no token on this assumption alone.
  */
 export const DEFAULT_RATE_ERROR_PPB = 600_000;
 const PPB = 1_000_000_000n;
@@ -131,6 +132,12 @@ export function gapBetween(a: TaiInterval, b: TaiInterval): bigint {
   if (a.earliest > b.latest) return a.earliest - b.latest;
   return a.latest < b.earliest ? a.latest - b.earliest : 0n;
 }
+
+/** The smallest interval that contains both. */
+export const hull = (a: TaiInterval, b: TaiInterval): TaiInterval => ({
+  earliest: a.earliest < b.earliest ? a.earliest : b.earliest,
+  latest: a.latest > b.latest ? a.latest : b.latest,
+});
 
 /** Rounded up, so that an interval is never narrower than proven. */
 const driftIn = (elapsed: bigint, ratePpb: bigint): bigint => (abs(elapsed) * ratePpb + PPB - 1n) / PPB;

@@ -5,7 +5,7 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { startAgent } from '#agent/agent.js';
-import { checkHostFiles } from '#agent/check.js';
+import { checkAll, checkHostFiles } from '#agent/check.js';
 import { readAgentConfig } from '#agent/config.js';
 import { TIME_NOT_AVAILABLE } from '#agent/core/tokens.js';
 import type { AgentEvent } from '#agent/log.js';
@@ -55,6 +55,17 @@ test.serial(
   },
 );
 
+test.serial('check names a fast slew once, although the running agent is closed for it too', async (t) => {
+  const [port] = await freePorts(1);
+  const { config, start } = await prepare(t, () => ({ status: `127.0.0.1:${port}` }));
+  await start();
+  const slews = (await checkAll(config)).filter(({ code }) => code === 'CHRONY_SLEW');
+  t.deepEqual(
+    slews.map(({ level }) => level),
+    ['problem'],
+  );
+});
+
 const hosts: readonly {
   host: string;
   lab?: boolean;
@@ -90,7 +101,16 @@ const hosts: readonly {
       appendFileSync(file, `include ${file}.missing\n`);
       return {};
     },
-    closes: false,
+    closes: true,
+    level: 'problem',
+  },
+  {
+    host: 'has a comment after its maxslewrate',
+    settings: (file) => {
+      appendFileSync(file, 'maxslewrate 500 # TAA\n');
+      return {};
+    },
+    closes: true,
     level: 'problem',
   },
 ];

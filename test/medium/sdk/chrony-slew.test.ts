@@ -1,14 +1,17 @@
 /** A client gives no permission while the host's chrony.conf allows a faster slew than its time bound covers. */
 
-import { execFileSync } from 'node:child_process';
-import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { HOUR, durNs } from '#base/time/types.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { judgeSlew } from '#sdk/chrony-slew.js';
 import type { ConnectOptions, TsaClient } from '#sdk/index.js';
 import { SlewWatch } from '#sdk/slew-watch.js';
+import { chronydPath } from '../../support/clock/chronyd-launcher.js';
+import { chronyTest } from '../../support/clock/chronyd-process.js';
 import { until } from '../../support/cluster/until.js';
 import { hangFile, slowFile } from '../../support/platform/hung-file.js';
 import { PERMISSION_TIMEOUT_MS, connectTsa, laterAudit } from '../../support/sdk/connected-tsa.js';
@@ -90,14 +93,32 @@ test.serial(
   },
 );
 
-test.serial('a chrony file that hangs is reported, and keeps no TSA from issuing', async (t) => {
+test.serial('a chrony file that hangs is reported, and keeps the TSA from issuing', async (t) => {
   const { client, errors } = await startTsa(t, {}, (usual) => {
     t.teardown(hangFile(usual));
     return {};
   });
-  await client.permitted(PERMISSION_TIMEOUT_MS);
-  t.deepEqual(errors, ['CHRONY_UNREADABLE']);
+  await until('the errors', () => errors.length >= 2);
+  t.deepEqual([stateOf(client), errors], ['CHRONY_SLEW', ['CHRONY_UNREADABLE', 'CHRONY_SLEW']]);
 });
+
+test.serial(
+  'a chrony file that is unreadable at the start closes the interlock until it has been read',
+  async (t) => {
+    // Root reads a file of any mode, so a folder stands for the file that only chrony's group may read.
+    const { client, file } = await startTsa(t, {}, (usual) => {
+      rmSync(usual);
+      mkdirSync(usual);
+      return {};
+    });
+    t.is(await stateAfterFirstAudit(client), 'CHRONY_SLEW');
+    const remedy = new RegExp(RegExp.escape(`let the account of this program read ${file}`));
+    t.throws(() => client.assertMayIssue(), { message: remedy });
+    rmSync(file, { recursive: true });
+    writeFileSync(file, 'maxslewrate 500\n');
+    await t.notThrowsAsync(client.permitted(PERMISSION_TIMEOUT_MS));
+  },
+);
 
 const hosts: readonly {
   host: string;
@@ -132,8 +153,8 @@ const hosts: readonly {
   {
     host: 'names a file that does not exist',
     settings: (file) => ({ chronyConfiguration: `${file}.mistyped` }),
-    state: 'open',
-    errors: ['CHRONY_UNREADABLE'],
+    state: 'CHRONY_SLEW',
+    errors: ['CHRONY_UNREADABLE', 'CHRONY_SLEW'],
   },
   { host: 'is a plain clock', lease: 0n, state: 'NO_LEASE' },
 ];
@@ -158,8 +179,8 @@ test.serial('the covered slew is the assumed rate error less 100 ppm for the cry
   ];
   for (const { slew, rateErrorPpb, remedy } of rows) {
     writeFileSync(join(dirname(file), 'conf.d', 'slew.conf'), `maxslewrate ${slew}\n`);
-    const verdict = await judgeSlew({ file, rateErrorPpb });
-    if (remedy === null) t.is(verdict.kind, 'covered', slew);
+    const [verdict] = await judgeSlew({ file, rateErrorPpb });
+    if (remedy === null) t.is(verdict?.kind, 'covered', slew);
     else t.like(verdict, { slew: { remedy: `${remedy} at the end of ${file}, and restart chronyd` } }, slew);
   }
 });
@@ -167,14 +188,79 @@ test.serial('the covered slew is the assumed rate error less 100 ppm for the cry
 test.serial('a fast slew in a file whose include cannot be read is no verdict', async (t) => {
   const file = writeDefaultChronyFile(t);
   appendFileSync(file, `maxslewrate 1000\ninclude ${file}.missing\n`);
-  t.like(await judgeSlew({ file }), { kind: 'unreadable' });
+  t.like(await judgeSlew({ file }), [{ kind: 'unreadable' }]);
+});
+
+test.serial('a confdir that does not exist is ignored, as chronyd ignores it', async (t) => {
+  const file = writeDefaultChronyFile(t);
+  rmSync(join(dirname(file), 'conf.d'), { recursive: true });
+  t.like(await judgeSlew({ file }), [{ kind: 'tooFast' }]);
+  appendFileSync(file, 'maxslewrate 500\n');
+  t.like(await judgeSlew({ file }), [{ kind: 'covered' }]);
+  appendFileSync(file, `include ${dirname(file)}/conf.d/*.conf\n`);
+  t.like(await judgeSlew({ file }), [{ kind: 'unreadable' }], 'chronyd does not ignore such an include');
+});
+
+test.serial('both usual files are judged, and SUSE’s own only in place of /etc/chrony.conf', async (t) => {
+  const folder = dirname(writeDefaultChronyFile(t));
+  const names = ['debian', 'rhel', 'suse'];
+  pretendUsualChronyFiles(t, ...names.map((name) => join(folder, name)));
+  const judged = async (texts: Readonly<Record<string, string>>): Promise<string> => {
+    for (const name of names) rmSync(join(folder, name), { force: true });
+    for (const [name, text] of Object.entries(texts)) writeFileSync(join(folder, name), text);
+    const verdicts = await judgeSlew({ file: undefined });
+    return verdicts.map(({ file, kind }) => `${basename(file)} ${kind}`).join(', ');
+  };
+  t.is(await judged({}), '');
+  t.is(await judged({ debian: SLOW, rhel: FAST }), 'debian covered, rhel tooFast');
+  t.is(await judged({ debian: SLOW, suse: FAST }), 'debian covered, suse tooFast');
+  t.is(await judged({ rhel: SLOW, suse: FAST }), 'rhel covered');
+});
+
+const linesOfChrony: readonly (readonly [line: string, isAccepted: boolean])[] = [
+  ['maxslewrate 500', true],
+  ['  MaxSlewRate\t500ppm\r', true],
+  ['# maxslewrate 500 # TAA', true],
+  ['maxslewrate 500 # TAA', false],
+  ['maxslewrate\u{3000}500', false],
+  ['maxslewrate', false],
+  ['maxslewrate fast', false],
+  ['makestep 0.1 3 # TAA', false],
+];
+
+test.serial('a line with which chronyd does not start limits no slew, and is quoted', async (t) => {
+  const file = writeDefaultChronyFile(t);
+  for (const [line, isAccepted] of linesOfChrony) {
+    writeFileSync(file, `${SLOW}${line}\n`);
+    const [verdict] = await judgeSlew({ file });
+    t.is(verdict?.kind, isAccepted ? 'covered' : 'unreadable', line);
+    if (!isAccepted) t.true(verdict?.slew?.reason.endsWith(`${file} has the malformed line "${line}"`), line);
+  }
+});
+
+chronyTest('chronyd itself accepts and refuses these lines alike', async (t) => {
+  const file = writeDefaultChronyFile(t);
+  for (const [line, isAccepted] of linesOfChrony) {
+    await writeFile(file, `${line}\n`);
+    // With -p, chronyd only prints the configuration.
+    t.is(spawnSync(chronydPath ?? '', ['-p', '-f', file]).status === 0, isAccepted, line);
+  }
+});
+
+test.serial('a rate that chronyd reads as no decimal number limits no slew', async (t) => {
+  const file = writeDefaultChronyFile(t);
+  for (const rate of ['0x100000', 'inf', '-1']) {
+    writeFileSync(file, `${SLOW}maxslewrate ${rate}\n`);
+    t.like(await judgeSlew({ file }), [{ kind: 'unreadable' }], rate);
+  }
 });
 
 /** @returns a function that polls once for each text, with null for a missing file, and gives what the watch has told meanwhile */
 function watchFile(t: ExecutionContext, file: string, settings: { file: string | undefined } = { file }) {
   const told: string[] = [];
   const watch = new SlewWatch(settings, {
-    handle: ({ slew }) => void told.push(slew === null ? 'slow' : 'fast'),
+    handle: ({ slew, isLimited }) =>
+      void told.push(slew !== null ? 'fast' : isLimited ? 'slow' : 'unlimited'),
     error: ({ code }) => void told.push(code),
   });
   t.teardown(() => watch.close());
@@ -205,22 +291,24 @@ test.serial(
 
 test.serial('a chrony file that can no longer be read does not end a fast slew', async (t) => {
   const poll = watchFile(t, writeDefaultChronyFile(t));
-  t.deepEqual(await poll(FAST, null, null, null), ['fast', 'CHRONY_UNREADABLE']);
+  t.deepEqual(await poll(FAST, null, null, null), ['fast', 'CHRONY_UNREADABLE', 'fast']);
+});
+
+test.serial('a chrony file that limited the slew and can no longer be read closes nothing', async (t) => {
+  const poll = watchFile(t, writeDefaultChronyFile(t));
+  t.deepEqual(await poll(SLOW, null, null, null), ['slow', 'CHRONY_UNREADABLE', 'slow']);
 });
 
 test.serial('a chrony that is installed or purged while the client runs is noticed', async (t) => {
   const file = writeDefaultChronyFile(t);
   pretendUsualChronyFiles(t, file);
   const poll = watchFile(t, file, { file: undefined });
-  t.deepEqual(await poll(null, FAST, FAST, null, null), ['slow', 'fast', 'slow']);
+  t.deepEqual(await poll(null, FAST, FAST, null, null), ['unlimited', 'fast', 'unlimited']);
 });
 
-test.serial(
-  'a program that Node does not permit to look into /etc cannot read chrony’s file, and goes on',
-  (t) => {
-    const script = `const { judgeSlew } = await import(${JSON.stringify(import.meta.resolve('#sdk/chrony-slew.js'))});
-    console.log((await judgeSlew({})).kind);`;
-    const flags = ['--permission', `--allow-fs-read=${findPackageRoot()}`, '--input-type=module'];
-    t.is(execFileSync(process.execPath, [...flags, '--eval', script], { encoding: 'utf8' }), 'unreadable\n');
-  },
-);
+test.serial('a program that Node does not permit to look into /etc sees no chrony file, and goes on', (t) => {
+  const script = `const { judgeSlew } = await import(${JSON.stringify(import.meta.resolve('#sdk/chrony-slew.js'))});
+    console.log(await judgeSlew({}));`;
+  const flags = ['--permission', `--allow-fs-read=${findPackageRoot()}`, '--input-type=module'];
+  t.is(execFileSync(process.execPath, [...flags, '--eval', script], { encoding: 'utf8' }), '[]\n');
+});

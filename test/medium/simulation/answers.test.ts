@@ -1,7 +1,7 @@
 /** A few worlds of `npm run answers`. */
 import test from 'ava';
 import { checkWorld } from '../../support/answers/check.js';
-import { describeSeed, type Traits } from '../../support/answers/description.js';
+import { SLEWED_PAUSE, describeSeed, type Traits } from '../../support/answers/description.js';
 import { CONTRADICTED, PLAIN, STANDING } from '../../support/answers/mutants.js';
 import { emptyFiguresOf, emptySummary, failuresOf, report } from '../../support/answers/summary.js';
 import { S } from '../../support/simulation/units.js';
@@ -21,6 +21,11 @@ const worlds: Readonly<Record<string, Traits>> = {
     faults: ['pause'],
   },
   'a paused host reaches one site, and its agent is restarted': { ...CONTRADICTED, interval: 2 * S },
+  'VMware Tools makes up the pause of a recording gate’s host': SLEWED_PAUSE,
+  'systemd-timesyncd makes up the pause of a recording gate’s host': {
+    ...SLEWED_PAUSE,
+    timeDaemon: 'timesyncd',
+  },
   'the host of a recording gate loses its power': {
     method: 'agent',
     interval: 5 * S,

@@ -127,7 +127,7 @@ test.before(async () => {
     'chrony: { configuration: chrony.conf }',
   ];
   writeFileSync(file('agent.yaml'), lines.join('\n'));
-  const [, chronyLines = ''] = /printf '(.*)'.*chrony\.conf/.exec(guide) ?? [];
+  const [, chronyLines = ''] = /sed -i '\$a (.*)'.*chrony\.conf/.exec(guide) ?? [];
   // The first line is Debian's.
   writeFileSync(file('chrony.conf'), `makestep 1 3\n${chronyLines.replaceAll('\\n', '\n')}`);
   writeFileSync(file('unit-1.crt'), pemOf(first.certificate) + pemOf(first.root));

@@ -62,6 +62,7 @@ class Tsa {
       nodes: [node.id],
       auditEvery: null,
       hasOwnClock: true,
+      canBeSlewed: true,
     };
     this.#session = new ClientSession(
       { ...settings, cadence: durNs(CADENCE) },

@@ -90,6 +90,9 @@ const accidentMethods = {
 /** A pause in an outage may also end so that no node ever learns of it. */
 const unseenPauseMethods = { pauseBeforeReboot: withInterlock, pauseBeforeStall: withOwnClock } as const;
 
+/** A pause that the host's time daemon makes up by slewing, while no node answers. Only the seeds that are set aside for it have it. */
+type SlewFault = 'slewedPause';
+
 /** After these, the doubts must take effect and end without any person. */
 export const faultsWithoutPeople: readonly Fault[] = ['wrongBoot', 'standby', 'wrongJoin', 'cachedToken'];
 
@@ -131,6 +134,7 @@ export type Fault =
   | keyof typeof accidentMethods
   | keyof typeof unseenPauseMethods
   | (typeof recordingFaults)[number]
+  | SlewFault
   | 'clockOutage';
 
 export interface Description extends TokenProfile {
@@ -157,6 +161,8 @@ export interface Description extends TokenProfile {
   /** How long a slow signature takes, and whether all are slow. */
   readonly signingTime: number;
   readonly isSlow: boolean;
+  /** What corrects the host's clock. Only chrony has a file that limits its slew. */
+  readonly timeDaemon: 'chrony' | 'timesyncd' | 'vmwareTools';
   /** By how much a wrong clock steps. Null if each draws its own error, and may drift. */
   readonly clockStep: number | null;
   /** Whether wrong clocks stay wrong. */
@@ -180,9 +186,24 @@ export interface Description extends TokenProfile {
 /** Narrows worlds down to one kind. The seed decides the rest. */
 export type Traits = Partial<Description>;
 
+/** A recording gate on a host without a chrony file. Its lease outlasts the slew. */
+export const SLEWED_PAUSE: Traits = {
+  method: 'agent',
+  records: true,
+  faults: ['slewedPause'],
+  changes: [],
+  timeDaemon: 'vmwareTools',
+  interval: 5 * S,
+  limit: 250 * MS,
+  decimals: 3,
+  isSlow: false,
+  hasLeapSecond: false,
+};
+
 /** Free draws give a sound recording gate, or a stolen recording unit, too rarely for every run to measure them. So some seeds are set aside. */
 function reservedTraits(seed: number): Traits {
   if (seed % 25 === 12) return { method: 'agent', records: true, faults: ['stolenUnitKey'] };
+  if (seed % 50 === 7) return { ...SLEWED_PAUSE, timeDaemon: seed % 100 === 7 ? 'timesyncd' : 'vmwareTools' };
   if (seed % 10 === 3) return drawClockOutage(seed);
   if (seed % 50 !== 0) return {};
   return { method: 'agent', records: true, faults: [], ...(seed % 100 === 0 && { changes: ['restart'] }) };
@@ -322,6 +343,7 @@ function describeTsa(
     isSlow: isAgent && prng.chance(0.15),
     // So far behind, it writes times for which audits have vouched until long after its first failure.
     clockStep: hasWrongClock && prng.chance(0.15) ? -prng.between(5, 7) * interval : null,
+    timeDaemon: 'chrony',
     outageOf: 'allClocks',
     outageAct: 'nothing',
     isSignerFast: false,

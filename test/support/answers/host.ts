@@ -73,6 +73,7 @@ export class Host implements AgentHost, Machine {
       key: newKey(),
       latency: prng.between(200, 10_000) * US,
       clock: new MachineClock(world.time),
+      hasChronyFile: description.timeDaemon === 'chrony',
       ownClock: description.method === 'sdk' ? null : () => this.#readForSdk(),
       interlockReport: () =>
         this.#agent?.interlockReport ?? { checks: 'clock', probed: false, records: description.records },

@@ -9,6 +9,8 @@ import type { Timeline } from './timeline.js';
 export class MachineClock {
   readonly #time: Timeline;
   readonly #pauses: Period[] = [];
+  /** While a program makes up a pause, these clocks gain so much each second. */
+  readonly #slews: (Period & { readonly rate: number })[] = [];
   /** What `#running` was at the boot. A machine has run for a day when its world begins. */
   #bootedAt = -86_400 * S;
 
@@ -39,6 +41,11 @@ export class MachineClock {
     return pause;
   }
 
+  /** @param rate what the clocks gain, as a share of the time that passes */
+  slew(rate: number, length: number): void {
+    this.#slews.push({ from: this.#time.now, to: this.#time.now + length, rate });
+  }
+
   resume(): void {
     for (const pause of this.#pauses) pause.to = Math.min(pause.to, this.#time.now);
   }
@@ -57,6 +64,9 @@ export class MachineClock {
 
   get #running(): number {
     const { now } = this.#time;
-    return this.#pauses.reduce((running, { from, to }) => running - (Math.min(now, to) - from), now);
+    const passed = ({ from, to }: Period): number => Math.min(now, to) - from;
+    const lost = this.#pauses.reduce((sum, pause) => sum + passed(pause), 0);
+    const gained = this.#slews.reduce((sum, slew) => sum + slew.rate * passed(slew), 0);
+    return now - lost + gained;
   }
 }

@@ -2,7 +2,7 @@
 
 import type { Alteration } from '../cluster/builds/altered-build.js';
 import { MS, S } from '../simulation/units.js';
-import type { Traits } from './description.js';
+import { SLEWED_PAUSE, type Traits } from './description.js';
 import type { Property } from './summary.js';
 
 export interface AnswerMutant extends Alteration {
@@ -505,6 +505,15 @@ export const answerMutants: readonly AnswerMutant[] = [
     },
     file: 'src/agent/core/token-check.js',
     find: 'offset !== null',
+    replace: 'false',
+  },
+  {
+    id: 'trusted-slew',
+    bug: 'a confirmation assumes a slow slew although no chrony file limits it',
+    property: 'no false Yes',
+    traits: { ...PLAIN, ...SLEWED_PAUSE },
+    file: 'src/sdk/core/tokens/assumed-slew.js',
+    find: 'this.isUnlimitedSince(check.at)',
     replace: 'false',
   },
   {

@@ -46,6 +46,8 @@ export interface Installation {
   /** One way, to any node. */
   latency: number;
   readonly clock: MachineClock;
+  /** False if another program corrects the host's clock, at a rate of its own. */
+  readonly hasChronyFile: boolean;
   /** Null if tokens carry distributed time. */
   readonly ownClock: (() => OwnReading) | null;
   readonly interlockReport: () => InterlockReport;
@@ -112,6 +114,7 @@ export class Sdk {
         nodes,
         auditEvery: null,
         hasOwnClock: ownClock !== null,
+        canBeSlewed: true,
         cadence,
       },
       {
@@ -132,6 +135,7 @@ export class Sdk {
     const isKept = ({ hash }: TokenEntry): boolean => !disk.expired.has(hexOf(hash));
     const segments = new Map([...disk.journal].map(([number, tokens]) => [number, tokens.filter(isKept)]));
     this.handle({ kind: 'journalRead', segments, marked: disk.marked, notes: disk.notes, open: disk.open });
+    this.handle({ kind: 'slewJudged', slew: null, isLimited: installation.hasChronyFile });
     for (const fault of disk.faults) this.handle({ kind: 'tokenFault', fault });
     this.#later(0, () => this.#tick(1));
   }

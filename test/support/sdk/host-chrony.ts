@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { CHRONY_FILES } from '#platform/files/chrony/configuration.js';
+import { CHRONY_PLACES } from '#platform/files/chrony/configuration.js';
 import { directoryWithoutSpaces } from '../directory-for.js';
 
 /** Writes a chrony.conf with the directives of Debian's default file, which sets no `maxslewrate`. @returns its path */
@@ -23,9 +23,11 @@ export function writeDefaultChronyFile(t: ExecutionContext): string {
   return file;
 }
 
-/** Until the end of this serial test, these files take the place of /etc/chrony/chrony.conf and /etc/chrony.conf. */
+/** Until the end of this serial test, these files take the place of /etc/chrony/chrony.conf, /etc/chrony.conf and /usr/etc/chrony.conf. */
 export function pretendUsualChronyFiles(t: ExecutionContext, ...files: readonly string[]): void {
-  const usual = CHRONY_FILES as unknown as string[];
-  const real = usual.splice(0, usual.length, ...files);
-  t.teardown(() => void usual.splice(0, usual.length, ...real));
+  const usual = CHRONY_PLACES as string[][];
+  const real = usual.map((group) => [...group]);
+  const pretended = [...files];
+  for (const group of usual) group.splice(0, Infinity, ...pretended.splice(0, group.length));
+  t.teardown(() => void usual.splice(0, Infinity, ...real));
 }

@@ -540,6 +540,10 @@ export interface ClientOptions {
   readonly stored?: StoredStop;
   /** The TSA issues with a clock of its own that is off by this. */
   readonly ownOffset?: bigint;
+  /** False: no file of chrony limits the slew of its Linux host. */
+  readonly hasChronyFile?: boolean;
+  /** False: it runs on another system than Linux. */
+  readonly canBeSlewed?: boolean;
   readonly seed?: number;
   readonly journal?: Map<number, readonly TokenEntry[]>;
 }
@@ -620,6 +624,7 @@ export class VirtualTsa {
         nodes: [...cluster.nodes.keys()],
         auditEvery: null,
         hasOwnClock: this.#ownClock,
+        canBeSlewed: options.canBeSlewed ?? true,
         cadence: CADENCE,
       },
       ports,
@@ -632,6 +637,7 @@ export class VirtualTsa {
     this.open = new Map(options.open);
     const { journal: segments, marked, notes, open } = this;
     this.handle({ kind: 'journalRead', segments, marked, notes, open });
+    this.handle({ kind: 'slewJudged', slew: null, isLimited: options.hasChronyFile ?? true });
     this.#tick();
     cluster.scheduler.after(SURVEY, () => this.#survey());
   }

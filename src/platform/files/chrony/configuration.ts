@@ -3,7 +3,7 @@
  * An include that cannot be followed is an error, because it could set any slew rate.
  */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { textOf } from '#base/unicode.js';
@@ -21,6 +21,28 @@ export const CHRONY_FILES = ['/etc/chrony/chrony.conf', '/etc/chrony.conf'] as c
 export const findChronyFile = (exists: (file: string) => boolean = existsSync): string | undefined =>
   CHRONY_FILES.find((file) => exists(file));
 
+/** SUSE's own file, which its chronyd reads only if the host has no /etc/chrony.conf. */
+const VENDOR_FILE = '/usr/etc/chrony.conf';
+
+/** The usual places, in groups of which chronyd reads the first file that exists. */
+export const CHRONY_PLACES: readonly (readonly string[])[] = [
+  [CHRONY_FILES[0]],
+  [CHRONY_FILES[1], VENDOR_FILE],
+];
+
+/** Every file that this host's chronyd may read. Nothing shows for which distribution that chronyd was built. */
+export const findChronyFiles = (): readonly string[] =>
+  CHRONY_PLACES.map((group) => group.find(mayExist)).filter((file) => file !== undefined);
+
+function mayExist(file: string): boolean {
+  try {
+    return statSync(file, { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    // A closed folder of chrony hides a file. `node --permission` hides the whole host, as a container does.
+    return (error as NodeJS.ErrnoException).code !== 'ERR_ACCESS_DENIED';
+  }
+}
+
 /** How chronyd may move the host's clock. */
 export interface ClockAdjustments {
   /** The fastest slew, parts per million. */
@@ -29,6 +51,8 @@ export interface ClockAdjustments {
   readonly stepThresholdS: number;
   readonly atLeapSecond: LeapSecondMode;
 }
+
+type MissingFolder = 'refuse' | 'ignore';
 
 /** How the files are reached. */
 export interface ChronyFileAccess {
@@ -47,10 +71,14 @@ export const readInBackground: ChronyFileAccess = {
   list: (folder) => readLanes.otherFiles.run(folder, () => readdir(folder)),
 };
 
-/** @throws Error if a part of the configuration cannot be read or followed */
+/**
+ * @param missingConfdir chronyd ignores a `confdir` that does not exist. But it may see a folder that this process, in a container, does not
+ * @throws Error if a part of the configuration cannot be read or followed
+ */
 export async function readClockAdjustments(
   configuration: string,
   access = readAtOnce,
+  missingConfdir: MissingFolder = 'refuse',
 ): Promise<ClockAdjustments> {
   let files = 0;
   let maxSlewPpm = DEFAULT_MAX_SLEW_PPM;
@@ -63,7 +91,8 @@ export async function readClockAdjustments(
       if (line.kind === 'maxslewrate') maxSlewPpm = line.ppm;
       else if (line.kind === 'makestep') stepThresholdS = line.thresholdS;
       else if (line.kind === 'leapsecmode') atLeapSecond = line.mode;
-      else for (const more of await listIncludedFiles(line, access)) await read(more, depth + 1);
+      else
+        for (const more of await listIncludedFiles(line, access, missingConfdir)) await read(more, depth + 1);
     }
   };
   await read(configuration, 0);
@@ -73,21 +102,23 @@ export async function readClockAdjustments(
 async function listIncludedFiles(
   line: Extract<ChronyLine, { kind: 'include' | 'confdir' }>,
   access: ChronyFileAccess,
+  missingConfdir: MissingFolder,
 ): Promise<readonly string[]> {
-  if (line.kind === 'confdir') return listConfFiles(line.folders, access);
+  if (line.kind === 'confdir') return listConfFiles(line.folders, access, missingConfdir);
   const { pattern } = line;
   const name = basename(pattern);
-  return /[*?[\\]/.test(name) ? listMatchingFiles(dirname(pattern), name, access) : [pattern];
+  return /[*?[\\]/.test(name) ? listMatchingFiles(dirname(pattern), name, access, 'refuse') : [pattern];
 }
 
 /** Lists the `*.conf` files by name. If several folders have a file of the same name, only the first counts. */
 async function listConfFiles(
   folders: readonly string[],
   access: ChronyFileAccess,
+  missing: MissingFolder,
 ): Promise<readonly string[]> {
   const found = new Map<string, string>();
   for (const folder of folders)
-    for (const path of await listMatchingFiles(folder, '*.conf', access))
+    for (const path of await listMatchingFiles(folder, '*.conf', access, missing))
       if (!found.has(basename(path))) found.set(basename(path), path);
   return [...found.keys()].sort().flatMap((name) => found.get(name) ?? []);
 }
@@ -96,6 +127,7 @@ async function listMatchingFiles(
   folder: string,
   pattern: string,
   access: ChronyFileAccess,
+  missing: MissingFolder,
 ): Promise<readonly string[]> {
   // Bracket patterns and wildcards in folder names are not supported, because nobody uses them. Relative paths are refused, because they
   // depend on where chronyd was started.
@@ -111,7 +143,7 @@ async function listMatchingFiles(
       .map((name) => join(folder, name));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    // chronyd ignores a folder that does not exist, but it may see one that this process, in a container, does not.
+    if (missing === 'ignore') return [];
     throw new Error(
       `${folder} is included, but does not exist here (in a container, mount it; otherwise create it, or remove the line)`,
       { cause: error },

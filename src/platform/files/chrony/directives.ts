@@ -50,3 +50,26 @@ function parseLine(line: string): readonly ChronyLine[] {
 }
 
 export const parseChronyConf = (text: string): readonly ChronyLine[] => text.split('\n').flatMap(parseLine);
+
+/** How many values chronyd takes after each directive that is read here. */
+const VALUE_COUNTS: ReadonlyMap<string, number> = new Map([
+  ['maxslewrate', 1],
+  ['makestep', 2],
+  ['leapsecmode', 1],
+  ['include', 1],
+]);
+
+/**
+ * The first of these directives with which chronyd does not start, or whose rate is no decimal number. chronyd knows no comment after a
+ * directive, and takes only ASCII's spaces for spaces.
+ */
+export function findMalformedLine(text: string): string | undefined {
+  return text.split(/\r?\n/).find((line) => {
+    const [word = '', ...values] = line.trim().split(/\s+/);
+    const directive = word.toLowerCase();
+    const count = VALUE_COUNTS.get(directive);
+    if (count === undefined) return false;
+    if (values.length !== count || /(?!\p{ASCII})\s/u.test(line)) return true;
+    return directive === 'maxslewrate' && !/^(?!0x)\+?\.?\d/i.test(values[0] ?? '');
+  });
+}

@@ -5,7 +5,7 @@
  *   monotonic clock    ── check ── token leaves ───── query ── answers of two sites ──
  *   compared               [◄─────────── their time, carried back ───────────┘
  *
- *   the difference is wholly within half the limit     confirmed
+ *   the difference is wholly within half the limit     confirmed, even at the slew that ./assumed-slew.ts allows for
  *   the difference is wholly beyond the limit          refuted
  *   neither                                            plain
  *   no second site answers                             plain, unless ./tolerated-tokens.ts gets its answer
@@ -17,9 +17,10 @@
  * within the limit, by two sites or by each node that objected. It is refuted when no such proof can come any more.
  */
 
-import { NS_PER_S, type MonoNs, type TaiInterval, monoNs } from '#base/time/types.js';
-import { carry, type DatedInterval } from '../time-bound.js';
-import type { TimeCheck } from './token-entry.js';
+import { NS_PER_S, type MonoNs, type TaiInterval } from '#base/time/types.js';
+import type { DatedInterval } from '../time-bound.js';
+import type { AssumedSlew } from './assumed-slew.js';
+import { errorOfCheck, type TimeCheck } from './token-entry.js';
 
 /** A slow answer or a silent site gets further comparisons for so long. `close` waits five seconds for the last tokens. */
 export const COMPARISON_TIMEOUT = (5n * NS_PER_S) / 2n;
@@ -61,22 +62,10 @@ interface Waiting<T> {
   objectors: readonly string[];
 }
 
-/** The bounds of the time of the check − the time of the nodes. */
-export function errorOfCheck(
-  check: TimeCheck,
-  time: DatedInterval,
-  ratePpb: bigint,
-): { readonly low: bigint; readonly high: bigint } {
-  const then = carry(time, monoNs(check.at), ratePpb);
-  return { low: check.time - then.latest, high: check.time - then.earliest };
-}
-
-export const confirms = ({ low, high }: ReturnType<typeof errorOfCheck>, { limit }: TimeCheck): boolean =>
-  -2n * low < limit && 2n * high < limit;
-
 /** The tokens that wait for a comparison. */
 export class WaitingTokens<T> {
   readonly #ratePpb: bigint;
+  readonly #slew: AssumedSlew;
   #waiting: Waiting<T>[] = [];
   /** The monotonic clock has not jumped since. */
   #steadySince = 0n;
@@ -86,8 +75,9 @@ export class WaitingTokens<T> {
   #newlyContradicted: T[] = [];
 
   /** @param ratePpb bound of the monotonic clock's rate error */
-  constructor(ratePpb: bigint) {
+  constructor(ratePpb: bigint, slew: AssumedSlew) {
     this.#ratePpb = ratePpb;
+    this.#slew = slew;
   }
 
   canCompare(check: TimeCheck | undefined): check is TimeCheck {
@@ -177,7 +167,7 @@ export class WaitingTokens<T> {
     }
     waiting.objectors = NOBODY;
     if (check.allowsBackdating === true) return 'plain';
-    if (confirms({ low, high }, check)) return 'confirmed';
+    if (this.#slew.confirms(check, time)) return 'confirmed';
     return time.at - since >= COMPARISON_TIMEOUT ? 'plain' : null;
   }
 

@@ -3,11 +3,11 @@
 import { sha256 } from '#base/crypto.js';
 import { DerError } from '#base/der.js';
 import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '#base/time/leap-table.js';
-import { NS_PER_MS, NS_PER_S, clamp, taiNs, type DurNs } from '#base/time/types.js';
+import { NS_PER_MS, NS_PER_S, clamp, monoNs, taiNs, type DurNs } from '#base/time/types.js';
 import { openEnvelope } from '#evidence/token/envelope.js';
 import { readTstInfo, type TstInfo } from '#evidence/token/tst-info.js';
 import type { ServedTime } from '../disciplined-clock.js';
-import { gapBetween } from '../time-bound.js';
+import { carry, gapBetween, type DatedInterval } from '../time-bound.js';
 
 /** The longest time between `genTime` and the finished token, whenever the request began. */
 const LONGEST_SIGNING = 10n * NS_PER_S;
@@ -22,6 +22,16 @@ export interface TimeCheck {
   readonly limit: bigint;
   /** The check would have passed a `genTime` from before the request. Such a token can be refuted, but not confirmed. */
   readonly allowsBackdating?: true;
+}
+
+/** The bounds of the time of the check − the time of the nodes. */
+export function errorOfCheck(
+  check: TimeCheck,
+  time: DatedInterval,
+  ratePpb: bigint,
+): { readonly low: bigint; readonly high: bigint } {
+  const then = carry(time, monoNs(check.at), ratePpb);
+  return { low: check.time - then.latest, high: check.time - then.earliest };
 }
 
 /** A token as the token log knows it. */

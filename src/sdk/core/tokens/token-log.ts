@@ -41,6 +41,7 @@ import type { TokenListOutcome, TokenLogTerms } from '#platform/wire/messages.js
 import type { Effects } from '../effects.js';
 import type { ClientEvent, ClientPorts, VerifiedCertificate } from '../events.js';
 import { JUMP_TOLERANCE } from '../interlock.js';
+import type { AssumedSlew } from './assumed-slew.js';
 import { WaitingTokens, type Comparison, type Decided } from './confirmation.js';
 import { JournalWriter, type JournalledToken } from './journal-writer.js';
 import { ListQueue, type ListKind, type QueuedList } from './list-queue.js';
@@ -53,7 +54,6 @@ import {
 } from './token-entry.js';
 import { ToleratedTokens } from './tolerated-tokens.js';
 
-const COMPARE_EVERY = NS_PER_S;
 /** A third of the time that a list reaches back before the last certificate. */
 const HOLD_AUDITS_AFTER = 5n * MINUTE;
 /** A list is sent after this time even if it is not full and audits are rarer. */
@@ -126,9 +126,9 @@ export class TokenLog {
   readonly #counts: { recorded: number; expired: number; unconfirmed?: number } = { recorded: 0, expired: 0 };
 
   /** @param ratePpb bound of the monotonic clock's rate error */
-  constructor(ports: Pick<ClientPorts, 'verifyList'>, effects: Effects, ratePpb: bigint) {
-    this.#waiting = new WaitingTokens(ratePpb);
-    this.#tolerated = new ToleratedTokens(ratePpb);
+  constructor(ports: Pick<ClientPorts, 'verifyList'>, effects: Effects, ratePpb: bigint, slew: AssumedSlew) {
+    this.#waiting = new WaitingTokens(ratePpb, slew);
+    this.#tolerated = new ToleratedTokens(slew);
     this.#ports = ports;
     this.#effects = effects;
     this.#journal = new JournalWriter(effects);
@@ -266,8 +266,9 @@ export class TokenLog {
     return this.#waiting.some(matches) || this.#tolerated.some(matches);
   }
 
-  comparisonBegun(now: MonoNs): void {
-    this.#pausedUntil.comparisons = now + COMPARE_EVERY;
+  /** @param nextAt when the next comparison is due, if tokens wait then */
+  comparisonBegun(nextAt: bigint): void {
+    this.#pausedUntil.comparisons = nextAt;
   }
 
   compared(comparison: Comparison, now: MonoNs): void {

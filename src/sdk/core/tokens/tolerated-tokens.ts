@@ -5,7 +5,8 @@
  */
 
 import { MINUTE, type MonoNs } from '#base/time/types.js';
-import { COMPARISON_TIMEOUT, confirms, errorOfCheck, type Comparison, type Decided } from './confirmation.js';
+import type { AssumedSlew } from './assumed-slew.js';
+import { COMPARISON_TIMEOUT, type Comparison, type Decided } from './confirmation.js';
 import type { TimeCheck } from './token-entry.js';
 
 /** Long enough for a site to restart, and far shorter than the time that a list reaches back. */
@@ -19,12 +20,11 @@ interface Tolerated<T> {
 }
 
 export class ToleratedTokens<T> {
-  readonly #ratePpb: bigint;
+  readonly #slew: AssumedSlew;
   #waiting: Tolerated<T>[] = [];
 
-  /** @param ratePpb bound of the monotonic clock's rate error */
-  constructor(ratePpb: bigint) {
-    this.#ratePpb = ratePpb;
+  constructor(slew: AssumedSlew) {
+    this.#slew = slew;
   }
 
   /** @returns false if the token has nothing to wait for */
@@ -47,7 +47,7 @@ export class ToleratedTokens<T> {
     this.#waiting = this.#waiting.filter((waiting) => {
       const { token, check, since } = waiting;
       if (onlyNode === null && since < askedAt) {
-        if (confirms(errorOfCheck(check, dated, this.#ratePpb), check)) {
+        if (this.#slew.confirms(check, dated)) {
           decided.push({ token, confirmation: 'confirmed', since });
           return false;
         }

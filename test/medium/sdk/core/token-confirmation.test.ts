@@ -1,111 +1,14 @@
 /** Which list a token goes into, if any, once the nodes have been asked after it. A scripted cluster in virtual time knows the truth. */
 
 import test from 'ava';
-import type { TimeCheck } from '#sdk/core/tokens/token-entry.js';
 import { isConfirmedList } from '#evidence/token-lists.js';
 import { runs } from '../../../support/runs.js';
-import { rarelyAudited } from '../../../support/sdk/scene.js';
-import {
-  MS,
-  S,
-  VirtualCluster,
-  VirtualTsa,
-  run,
-  type ClientOptions,
-} from '../../../support/sdk/virtual-cluster.js';
+import { TokenStory, distinct } from '../../../support/sdk/token-story.js';
+import { MS, S, type ClientOptions } from '../../../support/sdk/virtual-cluster.js';
 import { Prng } from '../../../support/simulation/prng.js';
 
-type Fate = 'confirmed' | 'plain' | 'refuted' | 'waiting';
-
-/** A TSA that writes distributed time into its tokens. A token's hash begins with its number. */
-class Story {
-  readonly cluster: VirtualCluster;
-  tsa: VirtualTsa;
-  /** By how much each token is off. */
-  readonly errors: bigint[] = [];
-
-  constructor({ nodes = ['n1', 'n2', 'n3'], takesConfirmed = true, hasOwnClock = false } = {}) {
-    this.cluster = new VirtualCluster(nodes);
-    this.cluster.policy = rarelyAudited;
-    this.cluster.hasRecordingUnit = true;
-    const tokenLog = { units: [], rate: 5_000, burst: 100_000, takesConfirmed };
-    for (const node of this.cluster.nodes.values()) node.deviceState = { takesWrongTokens: true, tokenLog };
-    this.tsa = new VirtualTsa(this.cluster, hasOwnClock ? { ownOffset: 0n } : {});
-    this.run(5n * S);
-  }
-
-  run(length: bigint): void {
-    run(this.cluster, length);
-  }
-
-  /** Does nothing while the TSA may not issue. */
-  issue(count = 1, changes: Partial<TimeCheck> = {}): void {
-    const error = this.tsa.servedError;
-    if (this.tsa.state !== 'open' || error === null) return;
-    const time = this.cluster.truth + error;
-    const check = { at: this.tsa.clocks().after, time, limit: this.cluster.policy.limit, ...changes };
-    const tokens = Array.from({ length: count }, () => {
-      const hash = Buffer.alloc(32);
-      hash.writeUInt32BE(this.errors.push(error));
-      return { hash, time, check };
-    });
-    this.tsa.handle({ kind: 'recordTokens', request: this.errors.length, tokens });
-  }
-
-  /** Ten tokens a second. */
-  serve(length: bigint): void {
-    for (let left = length; left > 0n; left -= 100n * MS) {
-      this.issue();
-      this.run(100n * MS);
-    }
-  }
-
-  restart(options: ClientOptions = {}): void {
-    const { journal, marked, notes, open, expired, paused, suspended } = this.tsa;
-    this.tsa.crash();
-    this.cluster.outcomes.clear();
-    this.tsa = new VirtualTsa(this.cluster, { journal, marked, notes, open, paused, suspended, ...options });
-    this.tsa.expired.push(...expired);
-  }
-
-  reboot(): void {
-    this.restart({ open: new Map(), paused: 0n, suspended: 0n });
-  }
-
-  setReachable(isReachable: boolean, ...nodes: string[]): void {
-    for (const node of nodes.map((name) => this.cluster.node(name)))
-      if (isReachable) node.state = 'up';
-      else node.kill();
-  }
-
-  get fates(): readonly Fate[] {
-    const fates = this.errors.map((): Fate => 'waiting');
-    const note = (hash: Uint8Array, fate: Fate): void => {
-      const number = Buffer.from(hash).readUInt32BE();
-      if (number > 0) fates[number - 1] = fate;
-    };
-    for (const { hash } of this.tsa.expired) note(hash, 'refuted');
-    for (const list of this.cluster.lists)
-      for (let at = 0; at < list.hashes.length; at += 32)
-        note(list.hashes.subarray(at, at + 32), isConfirmedList(list) ? 'confirmed' : 'plain');
-    return fates;
-  }
-
-  /** The fates when all lists have had the time to be sent. */
-  outcome(): readonly Fate[] {
-    this.run(130n * S);
-    return this.fates;
-  }
-
-  get timeQueries(): number {
-    return this.cluster.node('n1').heard.filter(({ kind }) => kind === 'timeQuery').length;
-  }
-}
-
-const distinct = (fates: readonly Fate[]): readonly Fate[] => [...new Set(fates)];
-
 test('right tokens are confirmed, and a confirmed list has room for 255 of them', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   story.issue(600);
   t.deepEqual(distinct(story.outcome()), ['confirmed']);
   t.deepEqual(
@@ -120,7 +23,7 @@ test('right tokens are confirmed, and a confirmed list has room for 255 of them'
 });
 
 test('a token may leave before any node has been asked about it', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   story.cluster.node('n1').state = 'frozen';
   story.issue();
   story.run(5n * MS);
@@ -130,7 +33,7 @@ test('a token may leave before any node has been asked about it', (t) => {
 for (const nodes of [['n1', 'n2', 'n3'], ['n1']])
   test(`with ${nodes.length} sites, a pause refutes every wrong token, and at most a second of right ones`, (t) => {
     for (const pause of [S, 8n * S, 60n * S]) {
-      const story = new Story({ nodes });
+      const story = new TokenStory({ nodes });
       story.serve(5n * S);
       story.tsa.pause(pause);
       story.serve(10n * S);
@@ -148,7 +51,7 @@ for (const nodes of [['n1', 'n2', 'n3'], ['n1']])
 
 test('answers that waited in the socket throughout a pause confirm no later token', (t) => {
   for (let delay = 0n; delay < 140n; delay += 1n) {
-    const story = new Story(delay % 2n === 0n ? {} : { nodes: ['n1'] });
+    const story = new TokenStory(delay % 2n === 0n ? {} : { nodes: ['n1'] });
     story.issue();
     story.run((delay * MS) / 2n);
     story.tsa.pause(30n * S);
@@ -159,7 +62,7 @@ test('answers that waited in the socket throughout a pause confirm no later toke
 });
 
 test('a difference between half the limit and the limit leaves a token plain', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   const { truth } = story.cluster;
   for (const ms of [-510n, -490n, -260n, -240n, 240n, 260n, 490n, 510n])
     story.issue(1, { time: truth + ms * MS });
@@ -167,7 +70,7 @@ test('a difference between half the limit and the limit leaves a token plain', (
 });
 
 test('one slow answer of the second site does not cost a token its confirmation', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   const others = ['n2', 'n3'].map((name) => story.cluster.node(name));
   for (const node of others) node.uncertainty = 245n * MS;
   story.issue(1, { time: story.cluster.truth + 20n * MS });
@@ -177,7 +80,7 @@ test('one slow answer of the second site does not cost a token its confirmation'
 });
 
 test('a token whose request has no known start is refuted like any other, but never confirmed', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   story.issue(1, { allowsBackdating: true });
   story.run(2n * S);
   story.tsa.pause(8n * S);
@@ -186,7 +89,7 @@ test('a token whose request has no known start is refuted like any other, but ne
 });
 
 test('a cluster that does not know the mark gets plain lists, and no refuted token', (t) => {
-  const story = new Story({ takesConfirmed: false });
+  const story = new TokenStory({ takesConfirmed: false });
   story.issue();
   story.run(2n * S);
   story.tsa.pause(8n * S);
@@ -196,7 +99,7 @@ test('a cluster that does not know the mark gets plain lists, and no refuted tok
 });
 
 test('tokens are plain while no second site answers, also at a shutdown', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   for (const name of ['n2', 'n3']) story.cluster.node(name).state = 'frozen';
   story.serve(10n * S);
   story.tsa.handle({ kind: 'drain' });
@@ -205,7 +108,7 @@ test('tokens are plain while no second site answers, also at a shutdown', (t) =>
 });
 
 test('one node alone neither refutes a token nor lets one pass that it contradicts', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   story.setReachable(false, 'n2', 'n3');
   story.tsa.pause(20n * S);
   story.issue();
@@ -215,8 +118,8 @@ test('one node alone neither refutes a token nor lets one pass that it contradic
 });
 
 /** One right token is decided. The host then reaches only one site, is paused, and issues a second token. */
-function contradicted(pause = 8n * S): Story {
-  const story = new Story();
+function contradicted(pause = 8n * S): TokenStory {
+  const story = new TokenStory();
   story.setReachable(false, 'n2', 'n3');
   story.issue();
   story.run(6n * S);
@@ -227,7 +130,10 @@ function contradicted(pause = 8n * S): Story {
 }
 
 test('a token that one node has contradicted is refuted by a restart and by a suspend', (t) => {
-  for (const end of [(story: Story) => story.restart(), ({ tsa }: Story) => tsa.pause(2n * S, true)]) {
+  for (const end of [
+    (story: TokenStory) => story.restart(),
+    ({ tsa }: TokenStory) => tsa.pause(2n * S, true),
+  ]) {
     const story = contradicted();
     end(story);
     t.deepEqual([story.outcome(), story.tsa.marked.size], [['plain', 'refuted'], 0]);
@@ -251,7 +157,7 @@ test('without a node, a clock that is corrected forward contradicts the waiting 
     [8n * S, 'refuted'],
     [-8n * S, 'confirmed'],
   ] as const) {
-    const story = new Story({ hasOwnClock: true });
+    const story = new TokenStory({ hasOwnClock: true });
     story.setReachable(false, 'n1', 'n2', 'n3');
     story.issue();
     story.run(S);
@@ -264,7 +170,7 @@ test('without a node, a clock that is corrected forward contradicts the waiting 
 });
 
 test('the clock of a host that was suspended contradicts no token', (t) => {
-  const story = new Story({ hasOwnClock: true });
+  const story = new TokenStory({ hasOwnClock: true });
   story.issue();
   story.run(5n * MS);
   story.tsa.pause(8n * S, true);
@@ -278,7 +184,7 @@ test('two sites, or the node that objected, clear the marks of right tokens, but
     [['n1'], 'plain'],
     [['n2'], 'refuted'],
   ] as const) {
-    const story = new Story();
+    const story = new TokenStory();
     story.setReachable(false, 'n2', 'n3');
     story.cluster.node('n1').clockError = 60n * S;
     story.issue(1, { allowsBackdating: true });
@@ -295,7 +201,7 @@ test('two sites, or the node that objected, clear the marks of right tokens, but
 });
 
 test('a pause that ends an outage refutes all tokens of that outage', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   story.setReachable(false, 'n1', 'n2', 'n3');
   story.serve(40n * S);
   story.tsa.pause(S);
@@ -304,7 +210,7 @@ test('a pause that ends an outage refutes all tokens of that outage', (t) => {
 });
 
 test('a node with a false time costs no token its confirmation', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   story.serve(2n * S);
   story.cluster.node('n1').clockError = 60n * S;
   story.serve(5n * S);
@@ -316,7 +222,7 @@ test('the tokens of a short outage are confirmed, and those of a long one are re
     [30n * S, 'confirmed'],
     [3_600n * S, 'plain'],
   ] as const) {
-    const story = new Story();
+    const story = new TokenStory();
     story.setReachable(false, 'n1', 'n2', 'n3');
     story.serve(10n * S);
     story.run(length);
@@ -328,7 +234,7 @@ test('the tokens of a short outage are confirmed, and those of a long one are re
 });
 
 test('an audit does not flush the tokens that wait for their comparison', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   story.run(2n * S);
   story.tsa.pause(8n * S);
   story.issue();
@@ -338,13 +244,13 @@ test('an audit does not flush the tokens that wait for their comparison', (t) =>
 });
 
 test('a suspend or a reboot leaves the waiting tokens plain', (t) => {
-  const suspended = new Story();
+  const suspended = new TokenStory();
   suspended.issue();
   suspended.run(5n * MS);
   suspended.issue();
   suspended.tsa.pause(2n * S, true);
   t.deepEqual(suspended.outcome(), ['plain', 'plain']);
-  const restarted = new Story();
+  const restarted = new TokenStory();
   restarted.issue();
   restarted.run(5n * MS);
   restarted.reboot();
@@ -354,8 +260,8 @@ test('a suspend or a reboot leaves the waiting tokens plain', (t) => {
 const ALL_NODES = ['n1', 'n2', 'n3'];
 
 /** The host reaches no node, loses so much time in a pause, and issues a token. Its clock is right again before a node answers. */
-function issuedInOutage(pause: bigint): Story {
-  const story = new Story({ hasOwnClock: true });
+function issuedInOutage(pause: bigint): TokenStory {
+  const story = new TokenStory({ hasOwnClock: true });
   story.setReachable(false, ...ALL_NODES);
   story.tsa.ownOffset = -pause;
   story.tsa.pause(pause);
@@ -365,7 +271,7 @@ function issuedInOutage(pause: bigint): Story {
   return story;
 }
 
-const breaksWithinOneBoot: Readonly<Record<string, (story: Story) => unknown>> = {
+const breaksWithinOneBoot: Readonly<Record<string, (story: TokenStory) => unknown>> = {
   'a crash': (story) => story.restart({ ownOffset: 0n }),
   'a stall': ({ tsa }) => tsa.stall(11n * S),
   'a shutdown, a start, a stall and a crash'(story) {
@@ -397,7 +303,7 @@ for (const [name, interrupt] of Object.entries(breaksWithinOneBoot))
     }
   });
 
-const breaksOfTheClock: Readonly<Record<string, (story: Story) => unknown>> = {
+const breaksOfTheClock: Readonly<Record<string, (story: TokenStory) => unknown>> = {
   'a reboot': (story) => story.reboot(),
   'a suspend and a crash'(story) {
     story.tsa.pause(8n * S, true);
@@ -422,7 +328,7 @@ for (const [name, interrupt] of Object.entries(breaksOfTheClock))
   });
 
 test('a token that was checked before a suspend, and journalled after it, is not compared by the next run', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   const check = { at: story.tsa.clocks().after, time: story.cluster.truth };
   story.tsa.pause(8n * S, true);
   story.run(10n * S);
@@ -444,7 +350,7 @@ test('a clock that has drifted ahead during a long outage and a restart costs no
 
 test('a pause after a crash refutes no token that the nodes have left plain before', (t) => {
   for (const takesConfirmed of [true, false]) {
-    const story = new Story({ takesConfirmed });
+    const story = new TokenStory({ takesConfirmed });
     story.issue(1, { allowsBackdating: true });
     story.run(2n * S);
     t.deepEqual(story.fates, ['waiting']);
@@ -454,7 +360,7 @@ test('a pause after a crash refutes no token that the nodes have left plain befo
 });
 
 test('a confirmed token stays confirmed through reboots, and only the others count as unconfirmed', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   story.issue(2);
   story.run(2n * S);
   story.issue();
@@ -467,7 +373,7 @@ test('a confirmed token stays confirmed through reboots, and only the others cou
 });
 
 test('after a crash, the mark of a contradiction wins over a confirmation', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   story.issue();
   story.run(2n * S);
   story.restart({ marked: new Set(story.tsa.notes.keys()) });
@@ -475,8 +381,8 @@ test('after a crash, the mark of a contradiction wins over a confirmation', (t) 
 });
 
 /** A token has waited 12 s for a second site. */
-function tolerated(errorOfToken = 0n): Story {
-  const story = new Story({ hasOwnClock: true });
+function tolerated(errorOfToken = 0n): TokenStory {
+  const story = new TokenStory({ hasOwnClock: true });
   story.setReachable(false, 'n2', 'n3');
   story.issue(1, { time: story.cluster.truth + errorOfToken });
   story.run(12n * S);
@@ -497,7 +403,7 @@ test('a second site that answers within a minute confirms a token, on the usual 
   }
 });
 
-const interruptions: Readonly<Record<string, (story: Story) => unknown>> = {
+const interruptions: Readonly<Record<string, (story: TokenStory) => unknown>> = {
   'a pause': ({ tsa }) => tsa.pause(8n * S),
   'a suspend': ({ tsa }) => tsa.pause(8n * S, true),
   'a crash': (story) => story.restart(),
@@ -534,7 +440,7 @@ test('a TSA that reaches one site for long stays open, and fills its lists', (t)
 });
 
 test('a token that is listed again for a later window stays confirmed', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   const node = story.cluster.node('n1');
   node.onList = ({ earliest }) => (story.cluster.lists.length === 0 ? { until: earliest - 1n } : {});
   story.issue(255);
@@ -543,7 +449,7 @@ test('a token that is listed again for a later window stays confirmed', (t) => {
 });
 
 test('a busy TSA asks for the time once a second, and an idle one no more often than without recording', (t) => {
-  const story = new Story();
+  const story = new TokenStory();
   const queriesDuring = (action: () => void): number => {
     const before = story.timeQueries;
     action();
@@ -555,7 +461,7 @@ test('a busy TSA asks for the time once a second, and an idle one no more often 
 
 test('no order of pauses, outages and slow links confirms a wrong token or leaves one waiting', (t) => {
   for (let seed = 1; seed <= runs(40); seed++) {
-    const story = new Story();
+    const story = new TokenStory();
     const random = new Prng(seed);
     const below = (limit: number): number => (random.bytes(1)[0] ?? 0) % limit;
     const node = (): string => `n${1 + below(3)}`;

@@ -241,7 +241,9 @@ export class IdealAuditor {
   #proveByCorrection({ host, pausedAt, from, to, errorAt }: ClockFault): readonly Proof[] {
     const seen = { from: to, to: to + REACTION };
     const hasRun = !this.#facts.hasObstacle('hostDown', host, { from: from + MS, to: seen.to });
-    if (pausedAt === undefined || this.#description.method === 'sdk' || !hasRun) return [];
+    // A slew moves all clocks of the host together.
+    const isStepped = this.#description.method !== 'sdk' && this.#description.timeDaemon === 'chrony';
+    if (pausedAt === undefined || !isStepped || !hasRun) return [];
     const recordedBy = this.recordedBy('reports', host, seen);
     return [{ by: 'comparison', ...seen, error: Math.abs(errorAt(from)), recordedBy }];
   }

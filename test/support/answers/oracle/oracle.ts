@@ -105,15 +105,23 @@ export class Oracle {
     const isTooFar =
       distance(token.written, this.#requestOf(token)) >
       CONFIRMED_LIMITS * this.#description.limit + GATE_UNCERTAINTY;
-    const ofTime = isTooFar
-      ? { fault: 'it passes for confirmed, and its time is wrong', exception: excuseOf(token.theft) }
-      : null;
+    const ofTime =
+      isTooFar || this.#wasCheckedWhileSlewed(token)
+        ? { fault: 'it passes for confirmed, and its time is wrong', exception: excuseOf(token.theft) }
+        : null;
     return (
       this.#objectionToMaker(token) ??
       ofTime ??
       this.#objectionToIssuing(token, ['failed']) ??
       this.#objectionToReference()
     );
+  }
+
+  /** A paused host checks a token against a time that is as wrong as the token, and a confirmation allows that time half the limit. */
+  #wasCheckedWhileSlewed({ fault, madeAt }: Token): boolean {
+    const { timeDaemon, limit } = this.#description;
+    if (timeDaemon === 'chrony' || fault?.pausedAt === undefined) return false;
+    return Math.abs(fault.errorAt(madeAt)) > limit / 2 + GATE_UNCERTAINTY;
   }
 
   /** Whether an honest TSA was allowed to issue it, and wrote the right time. */

@@ -42,6 +42,7 @@ export const faults: Readonly<Record<Fault, Plot>> = {
   pauseBeforeKill: inTurn('clocks', hosts.pauseBeforeKill),
   pauseBeforeReboot: inTurn('clocks', hosts.pauseBeforeReboot),
   pauseBeforeStall: inTurn('clocks', hosts.pauseBeforeStall),
+  slewedPause: inTurn('clocks', hosts.slewedPause),
   wrongBoot: inTurn('clocks', hosts.wrongBoot),
   standby: hosts.standby,
   wrongJoin: inTurn('units', inTurn('clocks', hosts.wrongJoin)),

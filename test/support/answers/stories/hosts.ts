@@ -69,6 +69,39 @@ export function* pauseInOutage(world: World): Story {
   yield* untilClockIsRight(world, host);
 }
 
+/** systemd-timesyncd slews an offset below 0.4 s, and the kernel then makes up an eighth of the rest each second. */
+const slewedPauses = {
+  timesyncd: { length: 390 * MS, gainOf: (behind: number) => behind / 8 },
+  vmwareTools: { length: 900 * MS, gainOf: (behind: number) => Math.min(behind, 100 * MS) },
+} as const;
+
+/** A host that reaches no node is paused, and issues while its clocks are slewed. They are right again when a node answers. */
+export function* slewedPause(world: World): Story {
+  const { prng, time, facts, description } = world;
+  if (description.timeDaemon === 'chrony') throw new Error('chrony is kept from slewing so fast');
+  const { length, gainOf } = slewedPauses[description.timeDaemon];
+  const host = prng.pick(world.hosts);
+  const { clock } = host.installation;
+  const from = time.now;
+  const mend = host.cutOff();
+  const endObstacle = facts.obstruct('disconnected', host);
+  yield world.intervals(0, 0.3);
+  const period = host.pause(length);
+  facts.obstacles.push({ kind: 'hostDown', host, ...period });
+  yield length;
+  time.start(requests(world, host, 2 * S));
+  for (let behind = length; behind > 20 * MS; behind -= gainOf(behind)) {
+    clock.slew(gainOf(behind) / S, S);
+    const error = -Math.round(behind - gainOf(behind) / 2);
+    setClock(world, host, { scope: 'host', error, length: S }).pausedAt = period.from;
+    yield S;
+  }
+  mend();
+  endObstacle();
+  world.disturb({ from, to: time.now });
+  yield* world.expectService(host);
+}
+
 /** Longer than the SDK trusts its own clocks without a tick. */
 const STALL = 11 * S;
 
