@@ -1,6 +1,7 @@
 /**
  * `taactl check` on PDFs with P-256 tokens: its time beside `openssl sha256` with an evidence file, its memory for a tenth of the files and
- * for one large PDF, and its time with validation data and with a cluster. `--beside` applies to the tokens that no statement covers.
+ * for one large PDF, and its time with validation data and with a cluster. `--beside` applies to the tokens that no statement covers, and
+ * to the checks with a published folder.
  */
 
 import { createHash, randomBytes } from 'node:crypto';
@@ -29,12 +30,13 @@ import { whenInterrupted } from '../support/interrupt.js';
 import { optionsOf, positive } from '../support/options.js';
 import { print, ratiosTo } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
+import { measureByAddress, measureOnPage } from './by-address.js';
 import { measureFresh } from './fresh.js';
 import { measureScattered } from './scattered.js';
 import { TAACTL, timed, timedCheck, timedScript } from './timed.js';
 
 const USAGE =
-  '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720, --fresh-files 2000 (0 leaves a part out), --delay 0 (such as 0,10), --beside CHECKOUT, --dir /var/tmp';
+  '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720, --fresh-files 2000, --address-hours 500, --page-hours 500 (0 leaves a part out), --rounds 3 (of those two), --delay 0 (such as 0,10), --beside CHECKOUT, --dir /var/tmp';
 /** With the invoice and its stamp, this makes 100 kB. */
 const invoiceFiller = (): string => randomBytes(68_100).toString('base64');
 /** Three certificates, an OCSP response and a revocation list. */
@@ -51,6 +53,9 @@ export async function check(args: readonly string[]): Promise<void> {
       'month-files': '1000',
       'bracket-files': '1720',
       'fresh-files': '2000',
+      'address-hours': '500',
+      'page-hours': '500',
+      rounds: '3',
       delay: '0',
       beside: '',
       dir: '/var/tmp',
@@ -60,6 +65,10 @@ export async function check(args: readonly string[]): Promise<void> {
   const [files = 0, megabytes = 0, clusterFiles = 0, monthFiles = 0, bracketFiles = 0, freshFiles = 0] = (
     ['files', 'large-mb', 'cluster-files', 'month-files', 'bracket-files', 'fresh-files'] as const
   ).map((name) => Math.floor(positive(name, values[name], 0, USAGE)));
+  const [addressHours = 0, pageHours = 0] = (['address-hours', 'page-hours'] as const).map((name) =>
+    Math.floor(positive(name, values[name], 0, USAGE)),
+  );
+  const rounds = Math.floor(positive('rounds', values.rounds, 1, USAGE));
   const delaysMs = values.delay.split(',').map((delay) => positive('delay', delay, 0, USAGE));
   const builds = buildsOf(values.beside);
   const folder = mkdtempSync(resolve(values.dir, 'taa-check-'));
@@ -76,6 +85,8 @@ export async function check(args: readonly string[]): Promise<void> {
   if (monthFiles > 0) await measureMonths(folder, monthFiles);
   if (bracketFiles > 0) await measureBrackets(mkdtempSync(join(folder, 'brackets-')), bracketFiles, builds);
   if (freshFiles > 0) await measureFresh(mkdtempSync(join(folder, 'fresh-')), freshFiles, builds);
+  if (addressHours > 0) await measureByAddress(join(folder, 'address'), addressHours, builds, rounds);
+  if (pageHours > 0) await measureOnPage(join(folder, 'page'), pageHours, builds, rounds);
 }
 
 /** A subscriber checks recorded tokens, ten to an audit. Each build's `taactl` asks the same node, and must give the same answers. */

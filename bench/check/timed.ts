@@ -17,9 +17,13 @@ export async function timed(
   program: string,
   args: readonly string[],
   exitCodes: readonly number[] = [0],
+  variables: NodeJS.ProcessEnv = {},
 ): Promise<{ readonly seconds: number; readonly output: string }> {
   const begun = performance.now();
-  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(program, args, {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    env: { ...process.env, ...variables },
+  });
   const orderly = whenInterrupted(() => child.kill());
   const [output] = await Promise.all([text(child.stdout), once(child, 'exit')]);
   orderly();
@@ -35,9 +39,15 @@ export async function timedScript(
   script: string,
   args: readonly string[],
   exitCodes?: readonly number[],
+  variables?: NodeJS.ProcessEnv,
 ): Promise<Usage & { readonly output: string }> {
   const probe = new URL('usage-probe.js', import.meta.url).href;
-  const { seconds, output } = await timed(process.execPath, ['--import', probe, script, ...args], exitCodes);
+  const { seconds, output } = await timed(
+    process.execPath,
+    ['--import', probe, script, ...args],
+    exitCodes,
+    variables,
+  );
   const lastLine = output.lastIndexOf('\n');
   const [cpuMicroseconds = 0, peakKiB = 0] = output.slice(lastLine).split(' ').map(Number);
   return {
@@ -54,8 +64,14 @@ export async function timedCheck(
   files: number,
   flags: readonly string[],
   taactl = TAACTL,
+  variables?: NodeJS.ProcessEnv,
 ): Promise<Usage> {
-  const { output, ...usage } = await timedScript(taactl, ['check', path, ...flags], EXIT_CODES_OF_ANSWERS);
+  const { output, ...usage } = await timedScript(
+    taactl,
+    ['check', path, ...flags],
+    EXIT_CODES_OF_ANSWERS,
+    variables,
+  );
   if (!new RegExp(`: ${files} (Yes|Yes, by audits|Provisional)\\.`).test(output))
     throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
   return usage;

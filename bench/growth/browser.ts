@@ -21,7 +21,7 @@ import type { Cost, Trial } from './trial.js';
 const TIMEOUT_MS = 900_000;
 
 /** Measures all processes of a new browser, without its start. @param work returns how much it has done */
-async function inBrowser(work: (page: Page) => Promise<number>): Promise<Cost> {
+export async function inBrowser(work: (page: Page) => Promise<number>): Promise<Cost> {
   const browser = await startBrowser();
   try {
     const page = await browser.newPage({ locale: 'en-GB' });

@@ -7,7 +7,6 @@ import { idOf } from './archive.mjs';
 /** @typedef {import('taa/verify').SentDocument} SentDocument */
 /** @typedef {import('./archive.mjs').Archive} Archive */
 
-const TIMEOUT_MS = 60_000;
 /** After a timeout, requests fail at once for this long. Otherwise each of 10,000 documents would wait for a server that hangs. */
 const PAUSE_MS = 300_000;
 
@@ -19,9 +18,8 @@ function readerOf(address) {
   if (!/^https?:/i.test(address)) return (name) => readFile(join(address, name));
   const folder = address.endsWith('/') ? address : `${address}/`;
   let pausedUntil = 0;
-  return (name) => {
+  return (name, { signal }) => {
     if (performance.now() < pausedUntil) throw new Error('an earlier request has timed out');
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
     return fetch(folder + name, { signal }).catch((error) => {
       if (signal.aborted) pausedUntil = performance.now() + PAUSE_MS;
       throw error;

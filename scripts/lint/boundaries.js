@@ -10,8 +10,9 @@ const modules = {
   evidence: ['base/time', 'base'],
   'verifier/documents': foundation,
   'verifier/examination': [...foundation, 'verifier/documents'],
+  'verifier/fetching': [...foundation, 'verifier/documents'],
   // The entry of `taa/verify`. No module imports it, so it opens no way to `documents`.
-  verifier: [...foundation, 'verifier/documents', 'verifier/examination'],
+  verifier: [...foundation, 'verifier/documents', 'verifier/examination', 'verifier/fetching'],
   'platform/files': foundation,
   raft: ['base/time', 'base'],
   'reporting/diagnosis': foundation,
@@ -98,7 +99,7 @@ const modules = {
     'state-machine',
     'platform/pki',
   ],
-  'operations/fetching': [...foundation, 'platform/files', 'platform/wire'],
+  'operations/fetching': [...foundation, 'platform/files', 'platform/wire', 'verifier/fetching'],
   'operations/operator': [
     ...foundation,
     'platform/files',
@@ -147,6 +148,7 @@ const modules = {
     ...foundation,
     'verifier/documents',
     'verifier/examination',
+    'verifier/fetching',
     'platform/files',
     'platform/program',
   ],

@@ -15,7 +15,8 @@ import '#base/node-version/throw-if-old.js';
 
 // The entry: may I rely on this document, or on this audit certificate?
 export { TrustError } from './entry/trust.js';
-export type { FailedRead } from './entry/published/visit.js';
+export type { FailureCause } from './fetching/faults.js';
+export type { FailedRead, ReadWarning } from './entry/published/visit.js';
 export { Verifier, type AddedFile } from './entry/verifier.js';
 export type {
   PublishedTaa,

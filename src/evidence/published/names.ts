@@ -14,6 +14,9 @@ const MAX_GENESIS_BYTES = 10_000_000;
 /** 64 TSAs with a hundred certificates each. */
 export const MAX_INDEX_BYTES = 1 << 24;
 
+/** How many hourly lists a reader asks for at once. A list may have 13 MB, and a browser opens no more connections to one server. */
+export const LISTS_AT_ONCE = 6;
+
 const LIST_NAME = /^(.*)\.\d{4}-\d\d-\d\dT\d\d\.tokens$/;
 
 export const isListName = (name: string): boolean => LIST_NAME.test(name);
@@ -31,9 +34,3 @@ export function maxBytesOfPublished(name: string): number | null {
     return isIdentityName(name.slice(0, -EVIDENCE_ENDING.length)) ? MAX_EVIDENCE_BYTES : null;
   return isIdentityName(LIST_NAME.exec(name)?.[1] ?? '') ? MAX_TOKEN_LISTS_BYTES : null;
 }
-
-/**
- * Whether this HTTP status says that there is no such file. Any other status without the file says that the server has failed. An object
- * store answers 403 for a missing file, unless it lets everybody list its files.
- */
-export const meansNotPublished = (status: number): boolean => [403, 404, 410].includes(status);

@@ -10,6 +10,7 @@ import { MAX_DOUBTS_AGE } from '../answer/findings.js';
 import type { VerifiedEvidence } from '../coverage/file.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import { mayReplaceEvidence } from '../doubts/replacement.js';
+import type { VerifiedTokenLists } from '../moment/list-file.js';
 import { PooledDoubts } from '../proof/pooled-doubts.js';
 
 export interface KeptDoubts extends VerifiedDoubts {
@@ -36,6 +37,10 @@ export function doubtsFilesToKeep(files: readonly KeptDoubts[]): readonly Uint8A
  */
 export const isEarlierVersion = (served: VerifiedEvidence, held: VerifiedEvidence): boolean =>
   mayReplaceEvidence(served, held) && !mayReplaceEvidence(held, served);
+
+/** The same for an hourly list, which is written once. */
+export const hasFewerRecords = (served: VerifiedTokenLists, held: VerifiedTokenLists): boolean =>
+  served.lists.length < held.lists.length;
 
 export interface HeldCopy {
   /** Of an evidence file, the date of its doubts. Of the index, which bears no date, when the server last gave or confirmed it. */

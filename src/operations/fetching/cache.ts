@@ -28,12 +28,12 @@ import { verifyDoubts } from '#evidence/doubts/file.js';
 import { isListName } from '#evidence/published/names.js';
 import { doubtsFilesToKeep, type KeptDoubts } from '#evidence/published/versions.js';
 import { makeDirectory, syncDirectory } from '#platform/files/atomic-file.js';
-import type { Validators } from './web-server.js';
 
 /** A file as a server gave it. */
-export interface Copy extends Validators {
+export interface Copy {
   readonly bytes: Uint8Array;
-  /** The validators count only for this URL. */
+  readonly etag?: string | undefined;
+  /** The ETag counts only for this URL. */
   readonly url: string;
   readonly fetchedAt: TaiNs;
 }
@@ -80,8 +80,8 @@ export class EvidenceCache {
     return file && orNull(() => decodeFile(file, 'copy', readCopy, COPY_LIMITS));
   }
 
-  async write(place: string, { bytes, url, fetchedAt, etag, lastModified }: Copy): Promise<void> {
-    await this.#write(place, encode({ v: 1, bytes, url, fetchedAt, etag, lastModified }));
+  async write(place: string, { bytes, url, fetchedAt, etag }: Copy): Promise<void> {
+    await this.#write(place, encode({ v: 1, bytes, url, fetchedAt, etag }));
   }
 
   /** Removes what killed checks have left. A younger file may belong to a check that still runs. */
@@ -177,11 +177,12 @@ export class EvidenceCache {
 
 function readCopy(reader: CborReader): Copy {
   reader.version(1);
+  // Copies of earlier releases have this key.
+  reader.optionalText('lastModified');
   return {
     bytes: reader.bytes('bytes'),
     url: reader.text('url'),
     fetchedAt: taiNs(reader.int64('fetchedAt')),
     etag: reader.optionalText('etag'),
-    lastModified: reader.optionalText('lastModified'),
   };
 }

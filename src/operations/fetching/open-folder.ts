@@ -6,6 +6,7 @@ import { verifyNamedGenesis, type NamedGenesis } from '#evidence/fingerprint.js'
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { isIndexOf, readIndex, type EvidenceIndex } from '#evidence/published/index-file.js';
 import { GENESIS_NAME, INDEX_NAME } from '#evidence/published/names.js';
+import { damaged, warningAbout } from '#verifier/fetching/faults.js';
 import { places } from './cache.js';
 import type { CachedServer, Wanted } from './cached-server.js';
 import { PublishedFolder } from './published-folder.js';
@@ -39,7 +40,7 @@ export async function openPublishedFolder(server: CachedServer, trusted: Trusted
     verify: (bytes) => {
       const value = readIndex(bytes);
       return value === null
-        ? { refusal: 'this is not an index, or it is incomplete or of a newer version' }
+        ? damaged('this is not an index, or it is incomplete or of a newer version')
         : { value };
     },
     // A server that has been a trusted TAA's must not end the use of its copies by naming another TAA.
@@ -47,12 +48,14 @@ export async function openPublishedFolder(server: CachedServer, trusted: Trusted
       if (held === null || isIndexOf(served, held.fingerprint)) return null;
       if (typeof (await genesisOf(served)) !== 'string' || typeof (await genesisOf(held)) === 'string')
         return null;
-      return { refusal: `it is of another TAA, with the fingerprint ${hexOf(served.fingerprint)}` };
+      return damaged(`it is of another TAA, with the fingerprint ${hexOf(served.fingerprint)}`);
     },
   };
   const held = await server.held(wanted);
   const index = await server.refresh(wanted, held);
   if (index.file === null) return { kind: 'unknown' };
+  const warning = warningAbout(index.ageSeconds, server.now);
+  if (warning !== null) server.warnings.set(INDEX_NAME, warning);
   // The index bears no date, so its copy is as old as the server's last word about it.
   if (index.file === held && !index.hasFailed)
     await server.cache.write(wanted.place, { ...index.file, fetchedAt: server.now });
@@ -79,9 +82,7 @@ async function findGenesis(
     place: places.genesis(stated),
     verify: (bytes) => {
       const value = verifyNamedGenesis(bytes, [stated], nodeVerifier);
-      return value.ok
-        ? { value }
-        : { refusal: `this is not the genesis that the index names: ${value.message}` };
+      return value.ok ? { value } : damaged(`this is not the genesis that the index names: ${value.message}`);
     },
   };
   const file = (await server.held(wanted)) ?? (await server.refresh(wanted, null)).file;

@@ -4,14 +4,12 @@
  */
 
 import { hexOf } from '#base/bytes.js';
-import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile, type VerifiedEvidence } from '#evidence/coverage/file.js';
 import { summariseEvidence } from '#evidence/coverage/judge.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import {
-  decodeTokenListsFile,
   filesHolding,
   hourOf,
   listFileName,
@@ -20,10 +18,12 @@ import {
 } from '#evidence/moment/list-file.js';
 import { TsaFinder, type EvidenceIndex, type IndexedTsa } from '#evidence/published/index-file.js';
 import { evidenceFileName } from '#evidence/published/names.js';
-import { doubtsFilesIn, isEarlierVersion, standsIn } from '#evidence/published/versions.js';
+import { doubtsFilesIn, hasFewerRecords, isEarlierVersion, standsIn } from '#evidence/published/versions.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { damaged, EARLIER_VERSION, warningAbout } from '#verifier/fetching/faults.js';
+import { verifyServedList, type ListVerifier } from '#verifier/fetching/served-list.js';
 import { places } from './cache.js';
-import type { CachedServer, Obtained, Refusal, Wanted } from './cached-server.js';
+import type { CachedServer, Obtained, Wanted } from './cached-server.js';
 
 /** Takes a verified evidence file or doubts file into the check. */
 export type AddFile = (url: string, bytes: Uint8Array) => void;
@@ -42,9 +42,6 @@ interface EvidenceState {
   readonly isFinal: boolean;
 }
 
-const EARLIER_VERSION: Refusal = { refusal: 'the server gives an earlier version than it has given before' };
-const FEWER_RECORDS: Refusal = { refusal: 'the server gives fewer records than it has given before' };
-
 export class PublishedFolder {
   readonly fingerprint: string;
   readonly #server: CachedServer;
@@ -52,7 +49,7 @@ export class PublishedFolder {
   readonly #index: Obtained<EvidenceIndex>;
   readonly #tsas: readonly IndexedTsa[];
   readonly #finder: TsaFinder;
-  readonly #verifyLists: ReturnType<typeof tokenListsVerifier>;
+  readonly #verifyLists: ListVerifier;
   readonly #evidence = new Map<string, Promise<EvidenceState>>();
   readonly #lists = new Map<string, 'fromCache' | 'asked' | 'failed'>();
 
@@ -115,8 +112,8 @@ export class PublishedFolder {
       place: places.evidence(this.fingerprint, device),
       verify: (bytes) => {
         const value = verifyEvidenceFile(bytes, this.#trust, nodeVerifier);
-        if (!value.ok) return { refusal: value.message };
-        return value.device === device ? { value } : { refusal: 'it is of another TSA than the index says' };
+        if (!value.ok) return damaged(value.message);
+        return value.device === device ? { value } : damaged('it is of another TSA than the index says');
       },
       admit: async (served, held) => {
         // The doubts are kept first, so that neither a crash nor a later version loses them.
@@ -128,11 +125,13 @@ export class PublishedFolder {
       },
     };
     const held = await server.held(wanted);
-    const { file, hasFailed } = await server.refresh(wanted, held);
+    const { file, hasFailed, ageSeconds } = await server.refresh(wanted, held);
     if (file === null) return { isLacking: true, isFinal: false };
     add(url, file.bytes);
     const { knownAt, closed } = summariseEvidence(file.value);
     const isFinal = closed !== undefined;
+    const warning = hasFailed ? null : warningAbout(ageSeconds, server.now, { knownAt, isFinal });
+    if (warning !== null) server.warnings.set(wanted.name, warning);
     return { isLacking: hasFailed && !standsIn({ knownAt, isFinal }, server.now), isFinal };
   }
 
@@ -141,17 +140,9 @@ export class PublishedFolder {
     return {
       name,
       place: places.list(this.fingerprint, name),
-      isOptional: true,
-      verify: (bytes) => {
-        const file = orNull(() => decodeTokenListsFile(bytes));
-        if (file === null) return { refusal: 'this is not a list file, or it is incomplete' };
-        if (file.device !== device || file.hour !== hour)
-          return { refusal: 'it is the list of another TSA or hour' };
-        const value = this.#verifyLists(file);
-        return value.ok ? { value } : { refusal: value.message };
-      },
+      verify: (bytes) => verifyServedList(name, bytes, this.#verifyLists),
       admit: (served, held) =>
-        Promise.resolve(held !== null && served.lists.length < held.lists.length ? FEWER_RECORDS : null),
+        Promise.resolve(held !== null && hasFewerRecords(served, held) ? EARLIER_VERSION : null),
     };
   }
 

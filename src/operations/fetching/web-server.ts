@@ -1,27 +1,16 @@
-/** Asks the web server of a published folder for one file at a time, and tells a file that is not published from a server that has failed. */
+/** The connections of `taactl check` to the web server of a published folder. */
 
-import { maxBytesOfPublished, meansNotPublished } from '#evidence/published/names.js';
-import { httpExchange, type HttpResponse } from '#platform/wire/http/http-client.js';
-import { errorText, oneLine } from '#platform/wire/http/network-errors.js';
+import { LISTS_AT_ONCE, maxBytesOfPublished } from '#evidence/published/names.js';
+import { KeptConnections, type HttpResponse } from '#platform/wire/http/http-client.js';
+import { errorText } from '#platform/wire/http/network-errors.js';
 import type { EnvironmentVariables } from '#platform/wire/http/proxy.js';
 import { unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
+import { DownloadError } from '#verifier/fetching/faults.js';
+import { unlessStalled } from '#verifier/fetching/stall.js';
+import type { Reply } from '#verifier/fetching/transport.js';
 
-/** A download may take any time, but must not stand still. A server that sends a byte now and then would otherwise hold a check for ever. */
-const STALL_MS = 15_000;
-const STALL_BYTES = 16_384;
-/** One bad file must not cost the others, and a year of hourly lists must not wait for a dead server one by one. */
-const MAX_FAILURES_IN_ROW = 3;
-
-/** What the server has said about a version of a file, by which it can tell later that the file is unchanged. */
-export interface Validators {
-  readonly etag?: string | undefined;
-  readonly lastModified?: string | undefined;
-}
-
-export type Download =
-  | { readonly kind: 'file'; readonly bytes: Uint8Array; readonly validators: Validators }
-  | { readonly kind: 'unchanged' }
-  | { readonly kind: 'notPublished' | 'failed'; readonly reason: string };
+/** Object stores also put words such as `utf-8` into `Content-Encoding`. */
+const COMPRESSION = /\b(gzip|br|zstd|deflate|compress)\b/i;
 
 export interface WebOptions {
   /** The environment, which may name a proxy. */
@@ -46,77 +35,53 @@ export class WebServer {
   /** Of the folder, with its final slash. */
   readonly address: string;
   readonly #options: WebOptions;
-  #hasAnswered = false;
-  #failuresInRow = 0;
-  #givenUp: Download | null = null;
+  readonly #connections: KeptConnections;
 
   constructor(address: URL, options: WebOptions) {
     this.address = address.href;
     this.#options = options;
+    this.#connections = new KeptConnections(address, LISTS_AT_ONCE);
   }
 
-  /** Never rejects. @param held those of a copy, for a conditional request */
-  async get(name: string, held: Validators = {}): Promise<Download> {
-    const maxBytes = maxBytesOfPublished(name);
-    if (maxBytes === null) return { kind: 'notPublished', reason: 'no published file has such a name' };
-    if (this.#givenUp !== null) return this.#givenUp;
-    const download = await this.#exchange(this.address + name, held, maxBytes).then(
-      (response) => downloadOf(response, held, maxBytes),
-      (error: unknown) => failed(errorText(error) + unknownCaRemedy(error, 'NODE_EXTRA_CA_CERTS')),
-    );
-    this.#failuresInRow = download.kind === 'failed' ? this.#failuresInRow + 1 : 0;
-    if (!this.#hasAnswered || this.#failuresInRow >= MAX_FAILURES_IN_ROW)
-      this.#givenUp = failed('not asked for, because the server has failed');
-    return download;
+  /** A `Transport`. */
+  readonly request = async (name: string, etag?: string): Promise<Reply> => {
+    const { status, headers, body } = await this.#exchange(name, etag);
+    const compression = status === 200 ? COMPRESSION.exec(headers['content-encoding'] ?? '') : null;
+    if (compression !== null) throw new DownloadError({ cause: 'compressed', detail: compression[0] });
+    const bytes = new Uint8Array(body.buffer, body.byteOffset, body.length);
+    return { status, header: (field) => headers[field]?.toString() ?? null, bytes };
+  };
+
+  close(): void {
+    this.#connections.close();
   }
 
-  async #exchange(url: string, { etag, lastModified }: Validators, maxBytes: number): Promise<HttpResponse> {
+  async #exchange(name: string, etag: string | undefined): Promise<HttpResponse> {
     const { variables, onProgress } = this.#options;
-    const stall = new AbortController();
-    const timer = setTimeout(
-      () => stall.abort(new Error(`the server has sent next to nothing for ${STALL_MS / 1000} s`)),
-      STALL_MS,
-    );
-    let sinceRefresh = 0;
-    const onData = (bytes: number): void => {
-      onProgress(url, bytes);
-      this.#hasAnswered = true;
-      sinceRefresh += bytes;
-      if (sinceRefresh < STALL_BYTES) return;
-      sinceRefresh = 0;
-      timer.refresh();
-    };
+    const url = this.address + name;
     const headers = {
       'User-Agent': 'taactl',
       'Accept-Encoding': 'identity',
       // A cache on the way must ask the server too, or it could hold a doubt back.
       'Cache-Control': 'no-cache',
       ...(etag !== undefined && { 'If-None-Match': etag }),
-      ...(etag === undefined && lastModified !== undefined && { 'If-Modified-Since': lastModified }),
     };
+    const maxResponseBytes = (maxBytesOfPublished(name) ?? 0) + 1;
+    let received = 0;
     onProgress(url, 0);
     try {
-      const request = { headers, maxResponseBytes: maxBytes + 1, onData, signal: stall.signal, variables };
-      const response = await httpExchange(new URL(url), { method: 'GET', ...request });
-      this.#hasAnswered = true;
-      return response;
-    } finally {
-      clearTimeout(timer);
+      return await unlessStalled((signal, noteData) => {
+        const onData = (bytes: number): void => {
+          received += bytes;
+          noteData(bytes);
+          onProgress(url, bytes);
+        };
+        const request = { headers, maxResponseBytes, onData, signal, variables };
+        return this.#connections.exchange(new URL(url), { method: 'GET', ...request });
+      });
+    } catch (error) {
+      const detail = errorText(error) + unknownCaRemedy(error, 'NODE_EXTRA_CA_CERTS');
+      throw new DownloadError({ cause: received > 0 ? 'interrupted' : 'unreachable', detail });
     }
   }
-}
-
-const failed = (reason: string): Download => ({ kind: 'failed', reason });
-
-function downloadOf({ status, headers, body }: HttpResponse, held: Validators, maxBytes: number): Download {
-  if (status === 304 && (held.etag ?? held.lastModified) !== undefined) return { kind: 'unchanged' };
-  if (meansNotPublished(status))
-    return { kind: 'notPublished', reason: `the server has no such file (HTTP ${status})` };
-  // The reader has chosen which server may learn the TSAs and hours of the documents.
-  if (status >= 300 && status < 400 && headers.location !== undefined)
-    return failed(`the server redirects to ${oneLine(headers.location)}, and no redirection is followed`);
-  if (status !== 200) return failed(`the server answers HTTP ${status}`);
-  if (body.length > maxBytes) return failed(`the file is larger than ${maxBytes} bytes`);
-  const validators = { etag: headers.etag, lastModified: headers['last-modified'] };
-  return { kind: 'file', bytes: new Uint8Array(body.buffer, body.byteOffset, body.length), validators };
 }

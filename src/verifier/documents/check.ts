@@ -19,7 +19,7 @@ import { wordResult } from './output/result-words.js';
 import { judgeDocument, type JudgedDocument } from './result.js';
 import { collectMissingLists, type CheckRow, type DocumentResult } from './rows.js';
 import type { DocumentFile } from './source.js';
-import { isStamp, type StampFinding, type FoundStamp } from './stamp.js';
+import { hasClockJudged, isStamp, type StampFinding, type FoundStamp } from './stamp.js';
 import { withEvidenceUnfetched, type IsUnfetched } from './unfetched.js';
 
 /** The options of `checkDocuments`: the period whose stamps are checked, which stamps count, and a callback for progress. */
@@ -105,7 +105,8 @@ export async function* checkFolder(
 ): AsyncGenerator<CheckedDocument, void> {
   const isOutside = (time: TaiNs): boolean =>
     time < (options.from ?? -Infinity) || time >= (options.until ?? Infinity);
-  const documents = lookAhead(examineFolder(folder, judge, options), judge, ({ time }) => !isOutside(time));
+  const willBeJudged = (stamp: FoundStamp): boolean => hasClockJudged(stamp) && !isOutside(stamp.time);
+  const documents = lookAhead(examineFolder(folder, judge, options), judge, willBeJudged);
   for await (const examined of documents) {
     const { file, findings } = examined;
     const stamps = findings.filter(isStamp);

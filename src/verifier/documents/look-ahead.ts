@@ -1,4 +1,4 @@
-/** Examines documents ahead of their judgement, so that a judge that asks a cluster can fetch the evidence of many tokens at once. */
+/** Examines documents ahead of their judgement, so that a judge that asks a cluster or a web server can fetch the evidence of many tokens at once. */
 
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { ExaminedFile } from './examine-folder.js';
@@ -7,7 +7,7 @@ import { isStamp, type FoundStamp } from './stamp.js';
 /** The judge knows of two batches, so that it can fetch for the second while it judges the first. */
 const BATCH_DOCUMENTS = 256;
 
-/** Yields the same documents in the same order. @param isWanted whether a stamp is likely to be judged */
+/** Yields the same documents in the same order. @param isWanted must hold only for a stamp that will be judged, because a server may learn of its hour */
 export async function* lookAhead(
   documents: AsyncIterable<ExaminedFile>,
   { expect }: Judge,

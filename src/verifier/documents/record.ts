@@ -60,7 +60,17 @@ export interface EvidenceRoles {
   readonly unreadEvidence: readonly string[];
 }
 
+/** The hourly lists that a check has asked one web server for in vain, by their names. */
+export interface ServedLists {
+  readonly address: string;
+  /** The server does not have these, and has said so with this HTTP status. */
+  readonly absent: ReadonlyMap<string, number | undefined>;
+  readonly failed: ReadonlySet<string>;
+}
+
 export interface CheckRecord extends Circumstances, Partial<EvidenceRoles> {
+  /** Only for a check that fetches. */
+  readonly servedLists?: readonly ServedLists[] | undefined;
   readonly documents: readonly DocumentResult[];
   /** What lies outside the period. */
   readonly hidden: { readonly documents: number; readonly stamps: number };

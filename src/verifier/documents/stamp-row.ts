@@ -24,7 +24,7 @@ import {
 import { demandConfirmed, lacksConfirmation } from './confirmed.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import type { CheckRow, Explained, Integrity, Outcome, RowAnswer } from './rows.js';
-import { findFault, isStamp, isWithoutDocument, type StampFinding } from './stamp.js';
+import { findFault, hasClockJudged, isStamp, isWithoutDocument, type StampFinding } from './stamp.js';
 
 /** A `CheckRow` before it has its sentences. */
 export type JudgedRow = Omit<Required<CheckRow>, keyof Explained> & Outcome;
@@ -51,10 +51,7 @@ export async function judgeClock(
   judge: Judge,
   demandsConfirmed: boolean,
 ): Promise<ClockVerdict | null> {
-  if (!isStamp(finding)) return null;
-  const mayMatch =
-    finding.fault === null || finding.fault.answer === 'notShown' || isWithoutDocument(finding);
-  if (!mayMatch) return null;
+  if (!isStamp(finding) || !hasClockJudged(finding)) return null;
   const judged = await judge(finding.token, finding.bytes);
   if (judged === null) return withoutEvidence(finding.token, judge);
   return demandsConfirmed ? demandConfirmed(judged) : judged;

@@ -77,6 +77,10 @@ export const findFault = (finding: StampFinding): Fault | null =>
 export const isWithoutDocument = (finding: StampFinding): boolean =>
   isStamp(finding) && finding.fault?.answer === 'contentMissing';
 
+/** The time of a stamp matters only if the stamp may match its document. */
+export const hasClockJudged = (stamp: FoundStamp): boolean =>
+  stamp.fault === null || stamp.fault.answer === 'notShown' || isWithoutDocument(stamp);
+
 /** The bytes of the document, or why there are none to compare. */
 export type Subject = Content | Outcome;
 

@@ -24,7 +24,7 @@ import {
 import { examineDocuments, type DocumentsExamination } from '../examination/documents.js';
 import { FileEvidence } from '../examination/file-evidence.js';
 import { utcOrNull } from './json.js';
-import type { FailedRead, FolderVisit } from './published/visit.js';
+import type { FailedRead, FolderVisit, ReadWarning } from './published/visit.js';
 import { layOut, resultWithoutStamp, type SentFolder } from './sent-folder.js';
 
 /** A document, with the files that came with it. */
@@ -93,6 +93,8 @@ export interface DocumentAnswer extends FileAnswer {
   readonly refusedEvidence: readonly { readonly file: string; readonly reason: string }[];
   /** The published files that `read` has failed to give. The answer then rests on cached copies, or `next` is `fetchEvidence`. */
   readonly failedReads: readonly FailedRead[];
+  /** The published files that may lack a recent doubt, although `read` has given them. */
+  readonly readWarnings: readonly ReadWarning[];
 }
 
 export interface DocumentContext {
@@ -145,6 +147,7 @@ export async function answerDocument(
     strayProofs: strayProofs.map(givenName),
     refusedEvidence: [...refusedEvidence].map(([file, { reason }]) => ({ file: givenName(file), reason })),
     failedReads: context.visit.failedReads,
+    readWarnings: context.visit.readWarnings,
   };
 }
 

@@ -94,6 +94,7 @@ export class RunningCheck implements FilesCheck {
       strayProofs,
       refusedEvidence: [...record.refusedEvidence].map(([file, { reason }]) => ({ file, reason })),
       failedReads: this.#context.visit.failedReads,
+      readWarnings: this.#context.visit.readWarnings,
     };
   }
 

@@ -6,10 +6,12 @@ export const DEFAULT_BYTES = 1 << 28;
 /**
  * Reads a file of the folder in which a TAA publishes its evidence. `name` is safe as it stands, both in a URL and in a path.
  * Return the response of `fetch`, or the contents of the file, or null if there is no such file. Throw if the server fails.
- * A check waits for this function, so give each request a time limit.
+ * A check waits for this function, so pass `options` on to `fetch`: the signal aborts if the function has not returned within 15 s.
+ * The verifier itself ends the download of a response that stalls.
  */
 export type ReadPublished = (
   name: string,
+  options: { readonly signal: AbortSignal },
 ) => Promise<Response | Uint8Array | null> | Response | Uint8Array | null;
 
 /** A TAA that a `Verifier` trusts. */

@@ -5,8 +5,10 @@ import { CodedError } from '#base/errors.js';
 import { parseFingerprint, verifyNamedGenesis, type NamedGenesis } from '#evidence/fingerprint.js';
 import type { GenesisErrorCode } from '#evidence/genesis.js';
 import { GENESIS_NAME } from '#evidence/published/names.js';
+import { reasonOfFault } from '../fetching/messages.js';
+import { ServerVisit } from '../fetching/server-visit.js';
 import type { PublishedTaa, ReadPublished, TaaOptions } from './options.js';
-import { readPublished } from './published/reading.js';
+import { transportOf } from './published/reading.js';
 
 /**
  * Thrown by `new Verifier` and `Verifier.open` if a genesis is not the one that its fingerprint names, or if either is malformed.
@@ -43,14 +45,14 @@ export function requireNamedGenesis(taa: TaaOptions): NamedGenesis {
 export async function withGenesis(taa: PublishedTaa): Promise<TaaOptions> {
   if (taa.genesis != null) return { ...taa, genesis: taa.genesis };
   const fingerprint = requireFingerprint(taa.fingerprint);
-  const reading = await readPublished(taa.read as ReadPublished, GENESIS_NAME);
-  if (reading.is === 'read') return { ...taa, genesis: reading.bytes };
+  const download = await new ServerVisit(transportOf(taa.read as ReadPublished)).get(GENESIS_NAME);
+  if (download.kind === 'file') return { ...taa, genesis: download.bytes };
   const remedy =
-    reading.is === 'failed'
-      ? 'try again later, or give a stored copy as genesis'
-      : "check the folder's address, and that a slash stands between the address and the name";
+    download.fault.cause === 'missing' || download.fault.status === 403
+      ? "check the folder's address, and that a slash stands between the address and the name"
+      : 'try again later, or give a stored copy as genesis';
   throw new TrustError(
     'GENESIS_UNAVAILABLE',
-    `the file "${GENESIS_NAME}" of the TAA ${fingerprint} cannot be read: ${reading.reason}; ${remedy}`,
+    `the file "${GENESIS_NAME}" of the TAA ${fingerprint} cannot be read: ${reasonOfFault(download.fault)}; ${remedy}`,
   );
 }

@@ -5,9 +5,10 @@
 
 import { hexOf } from '#base/bytes.js';
 import type { TaiNs } from '#base/time/types.js';
+import type { Judge, JudgeHints } from '#evidence/answer/token-verdict.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { TaaPool } from '#evidence/proof/taa-pools.js';
-import { tokenHash } from '#evidence/time-stamp-token.js';
+import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { checkFolder, type CheckedDocument, type CheckOptions } from '../documents/check.js';
 import { combineTaas, type TaaEvidence, type TokenEvidence } from '../documents/combine-judges.js';
 import { isAsked, type Folder } from '../documents/folder.js';
@@ -31,7 +32,7 @@ export interface DocumentsRequest extends CheckOptions, SortOptions {
   readonly now: TaiNs;
   /** Joins a TAA's files with its log, for a reader who has a cluster or a copy of the log. */
   readonly withLog?: (taa: TaaPool, files: FilesOfTaa) => TaaEvidence;
-  /** For a reader who fetches published files. */
+  /** For a reader who fetches published files. Its hourly lists are fetched several at once. */
   readonly isUnfetched?: IsUnfetched | undefined;
 }
 
@@ -53,7 +54,8 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
   const { evidence, withLog = (_taa: TaaPool, files: FilesOfTaa): TaaEvidence => files } = request;
   const { folder, renamed, unread, summaries } = await sortFiles(request.folder, evidence, request);
   evidence.expect(() => tokensIn(folder));
-  const { judge, partsFor } = combineTaas(evidence.pools.all.map((taa) => withLog(taa, evidence.of(taa))));
+  const ofTaas = combineTaas(evidence.pools.all.map((taa) => withLog(taa, evidence.of(taa))));
+  const judge = request.isUnfetched === undefined ? ofTaas.judge : withFetchingHints(ofTaas.judge, evidence);
   /** The hexadecimal hash of each token, also of one that lies outside the period. */
   const tokens = new Set<string>();
   async function* documents(): AsyncGenerator<CheckedDocument, void> {
@@ -75,7 +77,20 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
       unreadEvidence: namesOf(unread),
     };
   };
-  return { folder, summaries, partsFor, documents: documents(), roles };
+  return { folder, summaries, partsFor: ofTaas.partsFor, documents: documents(), roles };
+}
+
+/** Lets the evidence fetch the lists of the next tokens together, and spares the server the hours of documents outside the period. */
+function withFetchingHints(judge: Judge, evidence: FileEvidence): Judge {
+  const hints: JudgeHints = {
+    expect: (tokens) => {
+      evidence.expectNext(tokens);
+      judge.expect?.(tokens);
+    },
+    knowsSigner: async (token) =>
+      (await evidence.knowsSigner(token)) || (await judge.knowsSigner?.(token)) === true,
+  };
+  return Object.assign((token: TimeStampToken, bytes: Uint8Array) => judge(token, bytes), hints);
 }
 
 const namesOf = (files: readonly DocumentFile[]): readonly string[] => files.map(({ name }) => name);

@@ -8,7 +8,7 @@ import { kindOfEvidence } from '#evidence/file-kinds.js';
 import type { FromLog } from '#evidence/moment/index.js';
 import { decodeProofFile, MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import { hourlyListIn } from '#evidence/proof/hourly-list.js';
-import type { AddedEvidence, PoolAnswer } from '#evidence/proof/pool.js';
+import type { AddedEvidence, DetailedAnswer, FurtherEvidence, PoolAnswer } from '#evidence/proof/pool.js';
 import type { Source } from '#evidence/proof/sources.js';
 import type { Sorted, TaaPool, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
@@ -17,6 +17,7 @@ import type { RefusedEvidence } from '../documents/record.js';
 import { ReadError, withOpenFile, type DocumentFile } from '../documents/source.js';
 import { unarmoured } from './kinds.js';
 import { ListIndex, type OpenedList } from './list-index.js';
+import { ListsAhead, type ListNeed } from './lists-ahead.js';
 import { ProofIndex } from './proof-index.js';
 import { ZipBudget } from './zip-budget.js';
 
@@ -67,17 +68,33 @@ export class FileEvidence {
   readonly #lists = new ListIndex((file) => this.#reopenList(file));
   /** The names of the files that have been read for `findList`, or among the documents. */
   readonly #seenLists = new Set<string>();
+  readonly #ahead: ReadonlyMap<TaaPool, ListsAhead>;
   readonly #budgets = new Map<DocumentFile, ZipBudget>();
 
   constructor(pools: TaaPools, findList: ListFinder = () => [], findPublished?: PublishedFinder) {
     this.pools = pools;
     this.#findList = findList;
     this.#findPublished = findPublished;
+    this.#ahead = new Map(pools.all.map((taa) => [taa, new ListsAhead()]));
   }
 
   /** Tells how to find the tokens that will be judged, so that one reading of an hourly list serves them all. No answer depends on it. */
   expect(findTokens: () => AsyncIterable<TimeStampToken>): void {
     this.#lists.expect(findTokens);
+  }
+
+  /** Announces the tokens that will be judged next, so that their hourly lists are fetched together. No answer depends on it. */
+  expectNext(tokens: readonly TimeStampToken[]): void {
+    for (const ahead of this.#ahead.values()) ahead.expect(tokens);
+  }
+
+  /** Whether a unit in the evidence has signed the token. Seeks no hourly list. */
+  async knowsSigner(token: TimeStampToken): Promise<boolean> {
+    for (const taa of this.pools.all) {
+      const { verdict } = await this.#answerWith(taa, { token, names: [] }, []);
+      if (verdict?.stance !== undefined) return true;
+    }
+    return false;
   }
 
   /**
@@ -150,25 +167,54 @@ export class FileEvidence {
   /** Seeks further hourly lists if they could change the answer, also if another list of that name lacks the token. */
   async #answer(taa: TaaPool, token: TimeStampToken, fromLog?: FromLog): Promise<PoolAnswer> {
     const further = [...(await this.#proofs.openFor(token, taa)), ...(fromLog?.files ?? [])];
-    const answerWith = async (usefulLists: readonly string[]) => {
-      const published = (await this.#findPublished?.(taa, token, usefulLists)) ?? [];
-      const lists = await this.#lists.sourcesFor(token, taa);
-      return taa.pool.answerToken(token, [...published, ...lists, ...further], fromLog);
-    };
-    const first = await answerWith([]);
+    const ahead = this.#ahead.get(taa);
+    ahead?.noteJudged(token);
+    const first = await this.#answerWith(taa, { token, names: [] }, further, fromLog);
     for (const [proof, { message }] of first.replacedProofs)
       for (const { name } of this.#proofs.filesOf(proof))
         this.replaced.set(name, { reason: message, isPartlyUsed: true });
+    if (first.usefulLists.length === 0) return { verdict: first.verdict, parts: first.parts };
+
+    const own = { token, names: first.usefulLists };
+    const next = (await ahead?.needsBeside(own, (other) => this.#usefulListsOf(taa, other))) ?? [];
     const seen = this.#seenLists.size;
-    for (const name of first.usefulLists) await this.#seekList(name, token);
-    const mayBePublished = this.#findPublished !== undefined && first.usefulLists.length > 0;
-    const hasMore = mayBePublished || this.#seenLists.size > seen;
-    const { verdict, parts } = hasMore ? await answerWith(first.usefulLists) : first;
+    await this.#seekLists([own, ...next]);
+    const hasMore = this.#findPublished !== undefined || this.#seenLists.size > seen;
+    const [{ verdict, parts }] = await Promise.all([
+      hasMore ? this.#answerWith(taa, own, further, fromLog) : first,
+      // That finder keeps the lists itself, until their tokens are judged.
+      ...next.map(async (need) => this.#findPublished?.(taa, need.token, need.names)),
+    ]);
     return { verdict, parts };
   }
 
-  async #seekList(name: string, token: TimeStampToken): Promise<void> {
-    const found = await this.#findList(name, token);
+  async #answerWith(
+    taa: TaaPool,
+    { token, names }: ListNeed,
+    further: readonly FurtherEvidence[],
+    fromLog?: FromLog,
+  ): Promise<DetailedAnswer> {
+    const published = (await this.#findPublished?.(taa, token, names)) ?? [];
+    const lists = await this.#lists.sourcesFor(token, taa);
+    return taa.pool.answerToken(token, [...published, ...lists, ...further], fromLog);
+  }
+
+  async #usefulListsOf(taa: TaaPool, token: TimeStampToken): Promise<readonly string[]> {
+    const proofs = await this.#proofs.openFor(token, taa);
+    return (await this.#answerWith(taa, { token, names: [] }, proofs)).usefulLists;
+  }
+
+  /** The lists are found together, and taken in their order, so that no result depends on which download ends first. */
+  async #seekLists(needs: readonly ListNeed[]): Promise<void> {
+    const sought = await Promise.all(
+      needs.flatMap(({ token, names }) =>
+        names.map(async (name) => ({ name, token, found: await this.#findList(name, token) })),
+      ),
+    );
+    for (const { name, token, found } of sought) await this.#takeLists(name, token, found);
+  }
+
+  async #takeLists(name: string, token: TimeStampToken, found: readonly DocumentFile[]): Promise<void> {
     if (found.length === 0) this.unfoundLists.add(name);
     for (const file of found) {
       if (this.#seenLists.has(file.name) || this.refused.has(file.name)) continue;

@@ -12,6 +12,7 @@ import type { TaaEvidence } from '../documents/combine-judges.js';
 import { openFolder } from '../documents/folder.js';
 import { isGenesisName, systemFolderAround } from '../documents/names.js';
 import { trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
+import type { IsUnfetched } from '../documents/unfetched.js';
 import { examineDocuments, recordExamination } from '../examination/documents.js';
 import { FileEvidence, type ListFinder } from '../examination/file-evidence.js';
 import type { PageFile } from './given-files.js';
@@ -47,7 +48,8 @@ export interface PageCheck
     Pick<OpenedPage, 'pools'> {
   readonly files: readonly PageFile[];
   readonly trusted: readonly TrustedGenesis[];
-  readonly findList?: ListFinder;
+  readonly findList?: ListFinder | undefined;
+  readonly isUnfetched?: IsUnfetched | undefined;
   /** The evidence files that the page has fetched. */
   readonly fetched?: readonly Uint8Array[] | undefined;
 }
@@ -68,6 +70,7 @@ export async function checkOnPage({
   trusted,
   pools: ofPage,
   findList,
+  isUnfetched,
   fetched,
   outsideDateRoots,
   ...options
@@ -101,6 +104,7 @@ export async function checkOnPage({
     now,
     withHashes: true,
     withLog,
+    isUnfetched,
   });
   const record = await recordExamination(examination, {
     ...options,

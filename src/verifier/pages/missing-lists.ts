@@ -5,6 +5,7 @@ import { bilingual, counted, joinSentences, type Bilingual } from '#evidence/mes
 import { abridged, contradictionLine, laboratoryLine, warningsLine } from '../documents/output/summary.js';
 import type { CheckRecord } from '../documents/record.js';
 import type { DocumentResult } from '../documents/rows.js';
+import type { Offer } from './fetched-files.js';
 import type { Headline } from '../documents/output/report/markup.js';
 
 /** Whether the document matches its stamps, and lacks an answer only because a list is missing. */
@@ -16,15 +17,6 @@ export const awaitsList = ({ answer, integrity, rows }: DocumentResult): boolean
 /** Whether the document matches its stamps, and the TAA's evidence files may give it an answer. */
 export const awaitsEvidence = ({ answer, integrity }: DocumentResult): boolean =>
   integrity === 'matches' && (answer === 'noEvidence' || answer === 'notShown');
-
-/** `unpublished`: the server has none of the lists. `failed`: a download failed. `onDisk`: the page was saved, and has no server to ask. */
-export type ListsState = 'new' | 'unpublished' | 'failed' | 'onDisk';
-
-/** What the button would fetch. The evidence files come first, because only they tell which lists are needed. */
-export type Offer = { readonly lists: readonly string[] } & (
-  | { readonly of: 'evidence'; readonly state: 'new' | 'failed' }
-  | { readonly of: 'lists'; readonly state: ListsState }
-);
 
 export const awaits = (offer: Offer | null): ((result: DocumentResult) => boolean) =>
   offer?.of === 'evidence' ? awaitsEvidence : awaitsList;
@@ -68,7 +60,10 @@ export function oneMoreStep(record: CheckRecord, offer: Offer | null): Headline 
     `${counted(open.length, 'document')} ${open.length === 1 ? 'matches its stamp' : 'match their stamps'}.`,
     `文書 ${open.length} 件は、タイムスタンプと一致しています。`,
   );
-  const step = offer?.of === 'evidence' ? evidenceSteps[offer.state] : listSteps[offer?.state ?? 'onDisk'];
+  const step =
+    offer?.of === 'evidence'
+      ? evidenceSteps[offer.state === 'failed' ? 'failed' : 'new']
+      : listSteps[offer?.state ?? 'onDisk'];
   return {
     tone: 'plain',
     title: bilingual('One more step', '追加の操作が必要です'),
@@ -89,9 +84,11 @@ const evidenceRequests = {
 
 /** The text beside the button. */
 export const offerText = (offer: Offer): Bilingual =>
-  offer.of === 'evidence' ? evidenceRequests[offer.state] : listsRequest(offer.lists, offer.state);
+  offer.of === 'evidence'
+    ? evidenceRequests[offer.state === 'failed' ? 'failed' : 'new']
+    : listsRequest(offer.lists, offer.state);
 
-function listsRequest(names: readonly string[], state: ListsState): Bilingual {
+function listsRequest(names: readonly string[], state: Offer['state']): Bilingual {
   const listed = abridged(names);
   const need = bilingual(
     `Your stamps need ${names.length} of the TSA’s hourly lists.`,

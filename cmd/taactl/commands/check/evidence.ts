@@ -193,7 +193,7 @@ class Sources {
         const log = this.#logOf(this.#pools.all.indexOf(pool), logs);
         const hasFiles = files.added.size > 0 || published !== null;
         const evidence = log === undefined ? own : withLog(own, pool, log, hasFiles, demand);
-        return published?.around(evidence, pool, files) ?? evidence;
+        return published?.around(evidence, files) ?? evidence;
       },
     });
     await published?.addTo(files, examination.folder);

@@ -182,12 +182,14 @@ export const checkCommand = command(
         demandsOutsideDate: flags.tsaRoots !== undefined,
         demandsConfirmed: confirmed,
       };
-      const record = await recordExamination(examination, circumstances, checked);
+      const recorded = await recordExamination(examination, circumstances, checked);
+      const record = { ...recorded, servedLists: published?.servedLists };
       const result = {
         ...record,
         fileCount: files.filter(isAsked).length,
         proofs,
         fetchFailures: published?.failures,
+        fetchWarnings: published?.warnings,
       };
       published?.warn(session, record);
       printReport(session, csv ? 'csv' : output, language, result);
@@ -197,8 +199,10 @@ export const checkCommand = command(
       if (csvFile !== undefined) await writeCsv(csvFile, record, fileLanguage(flags));
       if (evidence.failure !== null) throw evidence.failure;
       session.exitCode = exitCodeOfCheck(result, flags.final);
-    })
+    }).finally(() => {
+      published?.close();
       // Back to the default, for whatever else runs in this process.
-      .finally(() => setFlagsFromString('--semi-space-growth-factor=2'));
+      setFlagsFromString('--semi-space-growth-factor=2');
+    });
   },
 );

@@ -5,7 +5,7 @@ import { posixLabel } from '#base/calendar.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
-import type { FetchFailure } from '#operations/fetching/cached-server.js';
+import type { FetchFailure, FetchWarning } from '#operations/fetching/fetch-report.js';
 import { utc } from '#operations/operator/time-text.js';
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
@@ -36,6 +36,7 @@ export interface CheckReport extends CheckRecord {
   readonly proofs: readonly SavedProof[];
   /** Absent without an address. */
   readonly fetchFailures?: readonly FetchFailure[] | undefined;
+  readonly fetchWarnings?: readonly FetchWarning[] | undefined;
 }
 
 export function printReport(
@@ -197,6 +198,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     unreadEvidence: report.unreadEvidence ?? [],
     refusedEvidence: [...report.refusedEvidence].map(([file, refusal]) => ({ file, ...refusal })),
     ...(report.fetchFailures && { fetchFailures: report.fetchFailures.map((failure) => ({ ...failure })) }),
+    ...(report.fetchWarnings && { fetchWarnings: report.fetchWarnings.map((warning) => ({ ...warning })) }),
     proofs: report.proofs.map((proof) => ({
       ...proof,
       failure: proof.failure?.[language] ?? null,

@@ -12,7 +12,13 @@ import { distinctGeneses, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { EvidenceCache } from '#operations/fetching/cache.js';
-import { CachedServer, type FetchFailure } from '#operations/fetching/cached-server.js';
+import { CachedServer } from '#operations/fetching/cached-server.js';
+import {
+  failuresOf,
+  warningsOf,
+  type FetchFailure,
+  type FetchWarning,
+} from '#operations/fetching/fetch-report.js';
 import { openPublishedFolder } from '#operations/fetching/open-folder.js';
 import type { FetchedList, PublishedFolder } from '#operations/fetching/published-folder.js';
 import { parseFolderAddress, WebServer, type WebOptions } from '#operations/fetching/web-server.js';
@@ -20,7 +26,7 @@ import { sizeText } from '#platform/files/named-file.js';
 import type { TaaEvidence } from '#verifier/documents/combine-judges.js';
 import type { Folder } from '#verifier/documents/folder.js';
 import { unfetchedLine } from '#verifier/documents/output/summary.js';
-import type { CheckRecord } from '#verifier/documents/record.js';
+import type { CheckRecord, ServedLists } from '#verifier/documents/record.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import { tokensIn } from '#verifier/documents/tokens.js';
 import type { IsUnfetched } from '#verifier/documents/unfetched.js';
@@ -88,7 +94,23 @@ export class PublishedSources {
   }
 
   get failures(): readonly FetchFailure[] {
-    return this.#servers.flatMap(({ failures }) => failures);
+    return this.#servers.flatMap(failuresOf);
+  }
+
+  get warnings(): readonly FetchWarning[] {
+    return this.#servers.flatMap(warningsOf);
+  }
+
+  get servedLists(): readonly ServedLists[] {
+    return this.#servers.map(({ address, absent, failures }) => ({
+      address,
+      absent: new Map([...absent].map(([name, { status }]) => [name, status])),
+      failed: new Set(failures.keys()),
+    }));
+  }
+
+  close(): void {
+    for (const server of this.#servers) server.close();
   }
 
   hasFolderOf({ taa }: TaaPool): boolean {
@@ -111,15 +133,13 @@ export class PublishedSources {
     return files;
   };
 
-  /** Fetches for a token that `addTo` has missed, and spares the server the hourly lists of documents outside the period. */
-  around(evidence: TaaEvidence, { pool }: TaaPool, files: FileEvidence): TaaEvidence {
+  /** Fetches for a token that `addTo` has missed. */
+  around(evidence: TaaEvidence, files: FileEvidence): TaaEvidence {
     const judge: Judge = async (token, bytes) => {
       await this.#addEvidenceFor(token, files);
       return evidence.judge(token, bytes);
     };
-    const knowsSigner = async (token: TimeStampToken): Promise<boolean> =>
-      pool.verdictFor(token)?.stance !== undefined || (await evidence.judge.knowsSigner?.(token)) === true;
-    return { ...evidence, judge: Object.assign(judge, evidence.judge, { knowsSigner }) };
+    return { ...evidence, judge: Object.assign(judge, evidence.judge) };
   }
 
   readonly isUnfetched: IsUnfetched = (tokens, missingLists) =>
@@ -135,6 +155,7 @@ export class PublishedSources {
       warn(`${failures.length - MAX_WARNINGS} more files could not be fetched`);
     if (failures.length > 0 && unfetchedLine(record) === null)
       warn('the answers rest on the files that are in the cache or were fetched');
+    for (const { url, reason } of this.warnings) warn(safeText(`${url}: ${reason}`));
     const { fault } = this.#cache;
     if (fault !== null)
       warn(

@@ -1,12 +1,20 @@
 /**
- * Makes one HTTP request: to a webhook, an OAuth token endpoint, a page that a node watches, or a folder of evidence. The request goes through the
+ * Makes HTTP requests: to a webhook, an OAuth token endpoint, a page that a node watches, or a folder of evidence. A request goes through the
  * proxy that the environment names, and follows no redirection. `fetch` is not used, because it takes no additional certificate authority,
  * and Node's own support of proxies knows no CIDR ranges in NO_PROXY.
  */
 
-import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import {
+  Agent,
+  request as httpRequest,
+  type ClientRequest,
+  type ClientRequestArgs,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+} from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { dial } from '../sockets/dial.js';
 import {
   addressOf,
@@ -42,25 +50,88 @@ export interface HttpResponse {
 
 /** Rejects with a ProxyError, with a LookUpError, with the reason of the signal, or with the error of the socket. */
 export async function httpExchange(url: URL, request: HttpRequest): Promise<HttpResponse> {
-  const { method, body, signal } = request;
-  const headers = { 'User-Agent': 'taad', Host: url.host, Connection: 'close', ...request.headers };
   const socket = await connectTo(url, request);
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const send = url.protocol === 'https:' ? httpsRequest : httpRequest;
-      send(url, { createConnection: () => socket, method, headers, signal }, resolve)
-        .on('error', reject)
-        // After an unexpected `101 Switching Protocols`, Node closes the connection with neither a response nor an error.
-        .on('close', () => reject(new Error('the connection was closed without a response')))
-        .end(body);
-    });
-    const { statusCode: status = 0 } = response;
-    return { status, headers: response.headers, body: await readUpTo(response, request) };
+    return await responseTo(send(url, request, { createConnection: () => socket }), request);
   } catch (error) {
     socket.destroy();
-    signal.throwIfAborted();
+    request.signal.throwIfAborted();
     throw error;
   }
+}
+
+/** A firewall may forget an idle connection without a word, and many servers close one after 5 s. */
+const MAX_IDLE_MS = 4_000;
+
+interface AgentRequest extends ClientRequestArgs {
+  readonly connect?: () => Promise<Socket>;
+}
+
+/** Makes its connections as `httpExchange` does, so the proxy and the checks of TLS are the same. */
+class DiallingAgent extends Agent {
+  override createConnection(
+    { connect }: AgentRequest,
+    done?: (error: Error | null, socket: Duplex) => void,
+  ): undefined {
+    connect?.().then(
+      (socket) => done?.(null, socket),
+      (error: unknown) => done?.(error as Error, undefined as never),
+    );
+  }
+}
+
+/** Keeps the connections to one server open, for many requests that may each be repeated. */
+export class KeptConnections {
+  readonly #agent: Agent;
+
+  constructor({ protocol }: URL, maxConnections: number) {
+    const agent = new DiallingAgent({ keepAlive: true, maxSockets: maxConnections, timeout: MAX_IDLE_MS });
+    this.#agent = Object.assign(agent, { protocol });
+  }
+
+  /** Rejects as `httpExchange` does. */
+  async exchange(url: URL, request: HttpRequest & { readonly method: 'GET' }): Promise<HttpResponse> {
+    const sent = send(url, request, { agent: this.#agent, connect: () => connectTo(url, request) });
+    let isAnswered = false as boolean;
+    sent.once('response', () => (isAnswered = true));
+    try {
+      return await responseTo(sent, request);
+    } catch (error) {
+      sent.destroy();
+      request.signal.throwIfAborted();
+      // The server may have closed the connection just before the request.
+      if (sent.reusedSocket && !isAnswered) return this.exchange(url, request);
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+}
+
+function send(url: URL, request: HttpRequest, connection: AgentRequest): ClientRequest {
+  const { method, body, signal } = request;
+  const headers = {
+    'User-Agent': 'taad',
+    Host: url.host,
+    Connection: connection.agent === undefined ? 'close' : 'keep-alive',
+    ...request.headers,
+  };
+  const begin = url.protocol === 'https:' ? httpsRequest : httpRequest;
+  return begin(url, { ...connection, method, headers, signal }).end(body);
+}
+
+async function responseTo(sent: ClientRequest, request: HttpRequest): Promise<HttpResponse> {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    sent
+      .on('response', resolve)
+      .on('error', reject)
+      // After an unexpected `101 Switching Protocols`, Node closes the connection with neither a response nor an error.
+      .on('close', () => reject(new Error('the connection was closed without a response')));
+  });
+  const { statusCode: status = 0, headers } = response;
+  return { status, headers, body: await readUpTo(response, request) };
 }
 
 async function connectTo(url: URL, { ca, signal, variables }: HttpRequest): Promise<Socket> {

@@ -193,11 +193,38 @@ export function unfetchedLine({ documents }: Pick<CheckRecord, 'documents'>): Bi
   );
 }
 
+/** Nobody is told to add a list that the server has just been asked for. */
+function missingListLines({ documents, servedLists = [] }: CheckRecord): readonly Bilingual[] {
+  const missing = collectMissingLists(documents.flatMap(({ rows }) => rows));
+  const lines: Bilingual[] = [];
+  for (const { address, absent } of servedLists) {
+    const names = missing.filter((name) => absent.has(name));
+    if (names.length === 0) continue;
+    const statuses = [...new Set(names.map((name) => absent.get(name)))].join(', ');
+    lines.push(
+      bilingual(
+        `The server ${address} does not have these lists (HTTP ${statuses}): ${abridged(names)}. A list is published within four days, if the TSA has agreed. For an older stamp, ask the TSA for a proof file, and tell the TAA.`,
+        `サーバ ${address} に次の一覧がありません（HTTP ${statuses}）：${abridged(names)}。TSA が同意していれば、一覧は 4 日以内に公開されます。それより古いタイムスタンプについては、TSA に証明ファイルを請求し、TAA にも連絡してください。`,
+      ),
+    );
+  }
+  const wasAsked = (name: string): boolean =>
+    servedLists.some(({ absent, failed }) => absent.has(name) || failed.has(name));
+  const others = abridged(missing.filter((name) => !wasAsked(name)));
+  if (others !== '')
+    lines.push(
+      bilingual(
+        `Lists not given: ${others}. If the TSA publishes them, they are beside its evidence file; otherwise ask it for a proof file.`,
+        `指定されていない一覧：${others}。公開されていれば、証拠ファイルと同じ場所にあります。なければ、TSA に証明ファイルを請求してください。`,
+      ),
+    );
+  return lines;
+}
+
 export function noteLines(record: CheckRecord): readonly Bilingual[] {
   const { documents, skipped, skippedFolders = [], checkedAt, refusedEvidence } = record;
   const { renamedEvidence = [], strayProofs = [] } = record;
   const expired = documents.filter((result) => isExpired(result, checkedAt)).length;
-  const lists = abridged(collectMissingLists(documents.flatMap(({ rows }) => rows)));
   return [
     contradictionLine(record) ?? false,
     record.demandsConfirmed === true &&
@@ -206,11 +233,7 @@ export function noteLines(record: CheckRecord): readonly Bilingual[] {
         '確認済みのタイムスタンプを要求しています。文書の日付は最も早い確認済みのタイムスタンプによるもので、それがない文書は「はい」になりません。',
       ),
     ...outsideDateLines(record),
-    lists !== '' &&
-      bilingual(
-        `Lists not given: ${lists}. If the TSA publishes them, they are beside its evidence file; otherwise ask it for a proof file.`,
-        `指定されていない一覧：${lists}。公開されていれば、証拠ファイルと同じ場所にあります。なければ、TSA に証明ファイルを請求してください。`,
-      ),
+    ...missingListLines(record),
     expired > 0 &&
       bilingual(
         `Warning: for ${counted(expired, 'document')}, the certificate of the newest stamp has expired. Other validators may refuse such a stamp.`,

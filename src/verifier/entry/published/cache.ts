@@ -1,6 +1,7 @@
 /** The verified published files that a `Verifier` keeps, up to a total size. The file that was used longest ago goes first. */
 
 import type { TaiNs } from '#base/time/types.js';
+import type { ServerFault } from '../../fetching/faults.js';
 
 /** The objects around a small file take more memory than its bytes. */
 const MIN_FILE_BYTES = 4_096;
@@ -11,8 +12,10 @@ export interface CachedFile<T> {
   readonly size: number;
   /** When the server last gave the file. */
   readonly readAt: TaiNs;
+  /** How long a cache on the way had had the file by then. */
+  readonly ageSeconds: number;
   /** The last attempt to read the file again, if it failed. */
-  readonly failure?: { readonly at: TaiNs; readonly reason: string };
+  readonly failure?: { readonly at: TaiNs; readonly fault: ServerFault };
 }
 
 const costOf = ({ size }: CachedFile<unknown>): number => Math.max(size, MIN_FILE_BYTES);

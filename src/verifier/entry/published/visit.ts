@@ -9,13 +9,30 @@ import { evidenceFileName, INDEX_NAME } from '#evidence/published/names.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { IsUnfetched } from '../../documents/unfetched.js';
 import type { PublishedFinder } from '../../examination/file-evidence.js';
-import type { Fetched, PublishedFolder } from './folder.js';
+import type { FailureCause } from '../../fetching/faults.js';
+import { reasonOfFault, reasonOfWarning } from '../../fetching/messages.js';
+import type { Asker, Fetched, PublishedFolder } from './folder.js';
 
 /** A published file that a check needed, and that `read` has not given. */
 export interface FailedRead {
   /** The fingerprint of the TAA. */
   readonly taa: string;
   readonly file: string;
+  readonly cause: FailureCause;
+  /** The HTTP status, if that is the fault. */
+  readonly status: number | null;
+  /** For people: what has happened, and whom to tell. */
+  readonly reason: string;
+}
+
+/** An index or an evidence file that `read` has given, but that may lack a recent doubt. */
+export interface ReadWarning {
+  /** The fingerprint of the TAA. */
+  readonly taa: string;
+  readonly file: string;
+  /** `cached`: the response's `Age` exceeds an hour. `notRenewed`: the server's evidence is more than seven days old. */
+  readonly cause: 'cached' | 'notRenewed';
+  /** For people: what has happened, and whom to tell. */
   readonly reason: string;
 }
 
@@ -24,6 +41,8 @@ export class FolderVisit {
   /** By the fingerprint of the TAA. */
   readonly #folders: ReadonlyMap<string, PublishedFolder>;
   readonly #now: TaiNs;
+  readonly #askers = new Map<PublishedFolder, Asker>();
+  readonly #warnings = new Map<string, ReadWarning>();
   /** The files that the server has not given in this check. A ZIP file with a thousand tokens does not ask a thousand times. */
   readonly #notGiven = new Map<string, Fetched<unknown>>();
   /** The lists that the server has given in this check. Only the cache keeps their contents, because they are large. */
@@ -37,6 +56,10 @@ export class FolderVisit {
     this.#now = now;
   }
 
+  get readWarnings(): readonly ReadWarning[] {
+    return [...this.#warnings.values()];
+  }
+
   /** Without any folder, a token that lacks its list is spared a second judgement. */
   get finder(): PublishedFinder | undefined {
     return this.#folders.size === 0 ? undefined : this.#find;
@@ -45,10 +68,10 @@ export class FolderVisit {
   readonly #find: PublishedFinder = async (taa, token, usefulLists) => {
     const folder = this.#folders.get(taa.taa.hash);
     if (folder === undefined) return [];
-    const index = await this.#once(taa, INDEX_NAME, () => folder.index(this.#now));
+    const index = await this.#once(taa, INDEX_NAME, () => folder.index(this.#askerOf(folder)));
     const files = await Promise.all(
       (index.contents?.finder.tsasOf(token) ?? []).map((tsa) =>
-        this.#once(taa, evidenceFileName(tsa.name), () => folder.evidence(tsa, this.#now)),
+        this.#once(taa, evidenceFileName(tsa.name), () => folder.evidence(tsa, this.#askerOf(folder))),
       ),
     );
     if ([index, ...files].some(({ isUnfetched }) => isUnfetched))
@@ -62,7 +85,12 @@ export class FolderVisit {
     return [...evidence, ...(await this.#listsFor(token, taa, folder, names))];
   };
 
-  readonly isUnfetched: IsUnfetched = (tokens, missingLists) =>
+  /** Without any folder, a check need not read documents ahead. */
+  get isUnfetched(): IsUnfetched | undefined {
+    return this.#folders.size === 0 ? undefined : this.#isUnfetched;
+  }
+
+  readonly #isUnfetched: IsUnfetched = (tokens, missingLists) =>
     this.failedReads.length > 0 &&
     (tokens.some((token) => this.#unfetched.has(hexOf(tokenHash(token)))) ||
       missingLists.some((name) => this.#failedLists.has(name)));
@@ -84,7 +112,7 @@ export class FolderVisit {
     const key = keyOf(taa, name);
     const current = this.#readLists.has(key) ? folder.cachedList(name) : null;
     if (current !== null) return current;
-    const { contents, failure } = await this.#once(taa, name, () => folder.list(name, this.#now));
+    const { contents, failure } = await this.#once(taa, name, () => folder.list(name, this.#askerOf(folder)));
     this.#readLists.add(key);
     if (failure === null) return contents;
     // The cached copy lacks the token, and only the server's own copy may send a document back for that.
@@ -98,10 +126,23 @@ export class FolderVisit {
     const known = this.#notGiven.get(key);
     if (known !== undefined) return known as Fetched<T>;
     const fetched = await fetchFile();
-    const { contents, failure } = fetched;
+    const { contents, failure, warning } = fetched;
     if (contents === null || failure !== null) this.#notGiven.set(key, fetched);
-    if (failure !== null) this.failedReads.push({ taa: taa.taa.hash, file: name, reason: failure });
+    const about = { taa: taa.taa.hash, file: name };
+    if (failure !== null)
+      this.failedReads.push({
+        ...about,
+        cause: failure.cause,
+        status: failure.status ?? null,
+        reason: reasonOfFault(failure),
+      });
+    if (warning)
+      this.#warnings.set(key, { ...about, cause: warning.cause, reason: reasonOfWarning(warning) });
     return fetched;
+  }
+
+  #askerOf(folder: PublishedFolder): Asker {
+    return this.#askers.getOrInsertComputed(folder, () => folder.newAsker(this.#now));
   }
 }
 

@@ -6,7 +6,8 @@ import { resultHeadline } from '../../documents/output/report/check-report.js';
 import type { CheckedOnPage } from '../checking.js';
 import type { NoAnswer } from '../outcome.js';
 import type { Headline } from '../../documents/output/report/markup.js';
-import { awaits, oneMoreStep, type Offer } from '../missing-lists.js';
+import { awaits, oneMoreStep } from '../missing-lists.js';
+import type { Offer } from '../fetched-files.js';
 import { presentNoAnswer } from '../outcome-messages.js';
 import { adviceLine } from './advice.js';
 

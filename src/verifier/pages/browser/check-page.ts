@@ -18,7 +18,7 @@ import {
   progressHeadline,
   taaSection,
 } from '../check-messages.js';
-import { checkOnPage, openPage, type CheckedOnPage, type OpenedPage } from '../checking.js';
+import { checkOnPage, openPage, type OpenedPage } from '../checking.js';
 import { documentOf, whenChosen } from './choosing.js';
 import { element, inLanguage, language, requireElement, show } from './drawing.js';
 import { examine, mayBeDocument, findSubject, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
@@ -31,17 +31,11 @@ import {
   type PageFile,
 } from '../given-files.js';
 import { kindWords } from '../input-messages.js';
-import {
-  downloadBytes,
-  fetchLists,
-  findFetchedList,
-  forgetLists,
-  isOnDisk,
-  stateOfLists,
-} from './fetching.js';
-import { FolderEvidence } from '../folder-evidence.js';
+import { folderAddress, visitServer } from './fetching.js';
+import { FetchedFiles, type Offer } from '../fetched-files.js';
+import type { ServerVisit } from '../../fetching/server-visit.js';
 import type { Headline } from '../../documents/output/report/markup.js';
-import { offerText, type Offer } from '../missing-lists.js';
+import { offerText } from '../missing-lists.js';
 import { presentAnswer, fileHashSections } from '../outcome-messages.js';
 import { showReport } from './report-drawing.js';
 import { withFiles } from '../same-names.js';
@@ -69,6 +63,7 @@ interface Run {
   sections: Section[];
   record?: CheckRecord | null;
   offer?: Offer | null;
+  server?: ServerVisit | null;
   tokens?: readonly TimeStampToken[];
 }
 
@@ -91,8 +86,8 @@ const builtIn = {
   evidence: builtInFiles('evidence')?.[0],
   isOfFolder: 'folder' in requireElement('main').dataset,
 };
-/** Only on the page of a folder, once its genesis is verified. */
-let folderEvidence: FolderEvidence | undefined;
+/** Only on a page that may fetch, once its genesis is verified. */
+let fetched: FetchedFiles | undefined;
 let files: readonly PageFile[] = [];
 let isListComplete = false;
 /** Files are added one choice after the other, because each choice is compared with the earlier ones. */
@@ -110,8 +105,8 @@ function chosenPeriod(): { readonly from: TaiNs | null; readonly until: TaiNs | 
 }
 
 /** @returns the run, which a newer one may have replaced */
-async function check(): Promise<Run> {
-  const run = newRun(progressHeadline(0, files.length));
+async function check(server: ServerVisit | null = null): Promise<Run> {
+  const run = { ...newRun(progressHeadline(0, files.length)), server };
   current = run;
   try {
     await answer(run);
@@ -140,7 +135,7 @@ async function answer(run: Run): Promise<void> {
     return;
   }
   const [taa] = page.trusted;
-  if (builtIn.isOfFolder && taa && !isOnDisk()) folderEvidence ??= new FolderEvidence(taa, downloadBytes);
+  if (lists !== null && taa) fetched ??= new FetchedFiles(taa, folderAddress, page.evidence?.device);
   run.sections = [
     page.evidence && evidenceSection(page.evidence, run.now, 'builtIn'),
     page.pools && taaSection(page.trusted),
@@ -170,7 +165,7 @@ async function answer(run: Run): Promise<void> {
 async function checkDocuments(
   run: Run,
   demand: Demand,
-  { pools, evidence }: OpenedPage,
+  { pools }: OpenedPage,
   { trusted, distrust }: Extract<VerifyOutcome, { is: 'documents' }>,
 ): Promise<void> {
   const period = chosenPeriod();
@@ -190,65 +185,39 @@ async function checkDocuments(
     files,
     trusted,
     pools,
-    findList: findFetchedList,
-    fetched: folderEvidence?.files,
+    findList: fetched?.listFinder(run.server ?? null),
+    isUnfetched: fetched?.isUnfetched,
+    fetched: fetched?.evidenceFiles,
     checkedAt: run.now,
     ...period,
     ...demand,
     onProgress,
   });
   const { record, further } = checked;
-  const fetched = [...(folderEvidence?.summaries.values() ?? [])];
   run.sections.push(
-    ...fetched.map((summary) => evidenceSection(summary, run.now, 'fetched')),
+    ...(fetched?.summaries ?? []).map((summary) => evidenceSection(summary, run.now, 'fetched')),
     ...further.map((summary) => evidenceSection(summary, run.now, 'added')),
     ...fileHashSections(trusted),
   );
   run.tokens = checked.tokens;
-  run.offer = lists === null ? null : offerAfter(checked, evidence?.device, run.now);
+  run.offer =
+    fetched?.offerFor({ tokens: checked.tokens, devices: [] }, checked.unfoundLists, run.now) ?? null;
   const { headline, showsReport } = bannerOfDocuments(checked, distrust, run.offer);
   report(run, headline, showsReport ? record : null);
 }
 
-/** @param ownDevice that of the evidence in the page */
-function offerAfter(
-  { tokens, unfoundLists }: CheckedOnPage,
-  ownDevice: string | undefined,
-  now: TaiNs,
-): Offer | null {
-  // The server is not told about the stamps of TSAs that this page does not serve.
-  const devices = folderEvidence?.devices ?? [ownDevice];
-  const names = unfoundLists.filter((name) => devices.some((device) => name.startsWith(`${device}.`)));
-  const ofEvidence = folderEvidence?.stateFor(tokens, now) ?? null;
-  if (ofEvidence !== null) return { of: 'evidence', state: ofEvidence, lists: names };
-  const state = stateOfLists(names);
-  return state && { of: 'lists', state, lists: names };
-}
-
 /** One click fetches the evidence files, and then the lists that the same files still need. Files that are added meanwhile need a click of their own. */
 async function fetchOffered(clicked: Run): Promise<void> {
-  let run = clicked;
-  let { offer } = run;
-  if (offer?.of === 'evidence') {
-    const clickedFiles = files;
-    run.offer = null;
-    report(run, fetchingHeadline);
-    const { tokens = [] } = run;
-    const now = taiFromDate(Date.now());
-    await folderEvidence?.fetchFor(tokens, now);
-    if (folderEvidence?.stateFor(tokens, now) === null) forgetLists();
-    run = await check();
-    if (run !== current || files !== clickedFiles) return;
-    offer = run.offer;
-  }
-  // The failed evidence file of one TSA does not hold up the lists of the others.
-  const names = offer?.lists ?? [];
-  if (names.length === 0) return;
-  run.offer = null;
-  const onProgress = (done: number, count: number): void => report(run, progressHeadline(done, count));
-  onProgress(0, names.length);
-  await fetchLists(names, onProgress);
-  await check();
+  const clickedFiles = files;
+  const server = visitServer(new AbortController().signal);
+  clicked.offer = null;
+  report(clicked, fetchingHeadline);
+  await fetched?.fetchEvidence(
+    server,
+    { tokens: clicked.tokens ?? [], devices: [] },
+    taiFromDate(Date.now()),
+  );
+  await check(files === clickedFiles ? server : null);
 }
 
 function report(run: Run, headline: Headline, record: CheckRecord | null = null): void {

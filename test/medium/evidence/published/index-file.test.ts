@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
 import { encodeIndex, readIndex, TsaFinder, type IndexedTsa } from '#evidence/published/index-file.js';
-import { maxBytesOfPublished, meansNotPublished } from '#evidence/published/names.js';
+import { maxBytesOfPublished } from '#evidence/published/names.js';
 import {
   readTimeStampToken,
   readUnitCertificate,
@@ -66,10 +66,6 @@ test('no name of an index leads out of the folder', (t) => {
   }
   for (const name of ['genesis', 'evidence.index', 'tsa-1.jp.evidence', 'd-0a.2027-01-08T14.tokens'])
     t.not(maxBytesOfPublished(name), null, name);
-});
-
-test('only 403, 404 and 410 say that a file is not published', (t) => {
-  t.deepEqual([301, 400, 401, 403, 404, 410, 429, 500, 503].filter(meansNotPublished), [403, 404, 410]);
 });
 
 const lookUps: Record<string, [key: KeyObject, options: TokenOptions, found: string[]]> = {

@@ -82,7 +82,7 @@ test('the nightly job of the intake never passes for a check that did not happen
   site.isDown = true;
   const { stderr, ...outage } = await run('--nightly');
   t.deepEqual(outage, { code: 6, lines: ['a.txt: unchecked', 'b.txt: unchecked'] });
-  t.regex(stderr, /^evidence\.index of the TAA \w{64} cannot be read: .*503\n$/);
+  t.regex(stderr, /^evidence\.index of the TAA \w{64} cannot be read: .*HTTP 500.*\n$/);
   site.isDown = false;
   await publishDoubts('a.txt', 'b.txt');
   writeFileSync(join(folders[0] as string, 'result.json'), '');

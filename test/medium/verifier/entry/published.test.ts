@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';
-import { HOUR } from '#base/time/types.js';
+import { DAY, HOUR } from '#base/time/types.js';
 import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
 import { TrustError, Verifier, type SentDocument, type VerifierOptions } from '#verifier/index.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
@@ -80,7 +80,7 @@ test('Verifier.open names the cause if it gets no genesis, or that of another TA
   const { site } = open();
   for (const [file, code, message] of [
     [404, 'GENESIS_UNAVAILABLE', /check the folder's address/],
-    [500, 'GENESIS_UNAVAILABLE', /status 500; try again later/],
+    [500, 'GENESIS_UNAVAILABLE', /HTTP 500.*try again later/],
     [new AuditedDevice().genesisFile, 'OTHER_GENESIS', /its fingerprint is/],
   ] as const) {
     site.files.set('genesis', file);
@@ -138,7 +138,7 @@ test('neither an old file, nor a shorter index, nor a full cache takes a doubt b
   }
 });
 
-test('an earlier version of an evidence file does not replace the cached one', async (t) => {
+test('an earlier version of an evidence file is a failure, and the cached one stands in for seven days', async (t) => {
   const tsa = new StampingTsa();
   const invoice = sent(tsa.stamp(bytes));
   const early = await evidenceFileOf(tsa.tsa);
@@ -146,7 +146,13 @@ test('an earlier version of an evidence file does not replace the cached one', a
   const verifier = tsa.verifier({ read: site.read });
   t.like(await verifier.checkDocument(invoice, tsa.now), yes);
   site.publish({ tsa: early });
-  t.like(await verifier.checkDocument(invoice, tsa.daysLater(1)), yes);
+  const failedReads = [{ file: EVIDENCE, cause: 'earlierVersion' }];
+  t.like(await verifier.checkDocument(invoice, tsa.daysLater(1)), { ...yes, failedReads });
+  tsa.tsa.audit();
+  tsa.tsa.wait(9n * DAY);
+  tsa.tsa.audit();
+  const withFreshProof = await verifier.checkDocument({ ...invoice, proof: await tsa.proof() }, tsa.now);
+  t.like(withFreshProof, { answer: 'yes', next: 'fetchEvidence', failedReads });
 });
 
 test('while the server fails, a verifier says so, and its cache answers for seven days', async (t) => {
@@ -155,8 +161,8 @@ test('while the server fails, a verifier says so, and its cache answers for seve
   await check(first);
   site.isDown = true;
   site.takeRequests();
-  const reason = 'the server answered with the status 503';
-  const failedReads = [INDEX, EVIDENCE].map((file) => ({ taa: tsa.fingerprint, file, reason }));
+  const failure = { taa: tsa.fingerprint, cause: 'serverError', status: 500 };
+  const failedReads = [INDEX, EVIDENCE].map((file) => ({ ...failure, file }));
   for (const minutes of [60, 64]) t.like(await check(first, minutes), { ...yes, failedReads });
   t.deepEqual(site.takeRequests(), [INDEX, EVIDENCE], 'it waits five minutes before it asks again');
   t.like(await check(first, 6 * DAY_MINUTES), { next: 'none' });
@@ -170,11 +176,11 @@ test('without a cached copy, no fault of the server lets a proof pass, or sends 
   const foreign = new MemoryFolder(new AuditedDevice().genesisFile).publish({}).files.get(INDEX);
   for (const [name, file, reason] of [
     [INDEX, 404, /no such file/],
-    [INDEX, '<html>Log in', /not the index/],
+    [INDEX, '<html>Log in', /a web page came/],
     [INDEX, foreign as Uint8Array, /another TAA/],
-    [INDEX, new Uint8Array(17 << 20), /larger than any genuine/],
-    [EVIDENCE, 403, /no such file/],
-    [EVIDENCE, 302, /status 302/],
+    [INDEX, new Uint8Array(17 << 20), /larger than/],
+    [EVIDENCE, 403, /refuses the request \(HTTP 403\)/],
+    [EVIDENCE, 302, /redirects.*HTTP 302/],
     [EVIDENCE, evidence.subarray(0, -9), /incomplete/],
     [EVIDENCE, ofOther, /not the evidence file that the index names/],
     [EVIDENCE, proof, /./],
@@ -214,11 +220,13 @@ test('a read that throws is reported with its cause, and a ZIP file asks for a f
         ] as const,
     ),
   );
-  t.like(await check({ name: 'a.zip', bytes: zip }), {
+  const result = await check({ name: 'a.zip', bytes: zip });
+  t.like(result, {
     next: 'fetchEvidence',
     contents: [{ next: 'fetchEvidence' }, { next: 'fetchEvidence' }],
-    failedReads: [{ file: INDEX, reason: 'fetch failed: connect ECONNREFUSED' }],
+    failedReads: [{ file: INDEX, cause: 'unreachable' }],
   });
+  t.regex(result.failedReads[0]?.reason ?? '', /fetch failed: connect ECONNREFUSED/);
   t.deepEqual(asked, [INDEX]);
 });
 
@@ -292,4 +300,16 @@ test('the cached files of a TAA that has closed answer for ever', async (t) => {
   await verifier.checkDocument(invoice, tsa.now);
   site.isDown = true;
   t.like(await verifier.checkDocument(invoice, tsa.daysLater(400)), { answer: 'yes', next: 'none' });
+});
+
+test('a verifier names a file that a cache has held for over an hour, or that is no longer renewed', async (t) => {
+  const { first, open } = await scene;
+  const { site, check } = open();
+  site.headers = { age: '3600' };
+  t.deepEqual((await check(first)).readWarnings, []);
+  site.headers = { age: '72000' };
+  const cached = [INDEX, EVIDENCE].map((file) => ({ file, cause: 'cached' }));
+  for (const minutes of [60, 61]) t.like(await check(first, minutes), { ...yes, readWarnings: cached });
+  site.headers = {};
+  t.like(await check(first, 8 * DAY_MINUTES), { readWarnings: [{ file: EVIDENCE, cause: 'notRenewed' }] });
 });

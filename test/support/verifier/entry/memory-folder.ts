@@ -14,6 +14,8 @@ export class MemoryFolder {
   /** A number is the HTTP status with which the request for that file fails. */
   readonly files = new Map<string, Uint8Array | string | number>();
   isDown = false;
+  /** Of each response with a file. */
+  headers: Record<string, string> = {};
   #requests: string[] = [];
   readonly #genesis: Uint8Array;
 
@@ -43,16 +45,16 @@ export class MemoryFolder {
 
   readonly read = (name: string): Response => {
     this.#requests.push(name);
-    const file = this.isDown ? 503 : (this.files.get(name) ?? 404);
+    const file = this.isDown ? 500 : (this.files.get(name) ?? 404);
     if (typeof file === 'number') return new Response(null, { status: file });
-    return new Response(typeof file === 'string' ? file : new Uint8Array(file));
+    return new Response(typeof file === 'string' ? file : new Uint8Array(file), { headers: this.headers });
   };
 
   /** Serves the folder on loopback. Like many servers, it lets a browser keep each file for a day. @returns its address */
   async serve(t: ExecutionContext): Promise<string> {
     const server = createServer(({ url = '' }, response) => {
       const answer = url.startsWith('/taa/') ? this.read(url.slice(5)) : new Response(null, { status: 404 });
-      response.writeHead(answer.status, { 'cache-control': 'max-age=86400' });
+      response.writeHead(answer.status, { 'cache-control': 'max-age=86400', ...this.headers });
       void answer.bytes().then((bytes) => response.end(bytes));
     }).listen(0, '127.0.0.1');
     t.teardown(() => server.close().closeAllConnections());

@@ -320,7 +320,7 @@ test('HTTPS_PROXY carries the requests unless NO_PROXY names the server, whose c
   t.deepEqual(await failuresWith({ NO_PROXY: '127.0.0.0/8' }), []);
   t.is(proxy.tunnels.length, 0);
   t.deepEqual(await failuresWith({}), []);
-  t.is(proxy.tunnels.length, 3);
+  t.is(proxy.tunnels.length, 1, 'three files share one connection');
 });
 
 test('no hourly list is fetched for a document outside the period, and a forged stamp there is still Altered', async (t) => {

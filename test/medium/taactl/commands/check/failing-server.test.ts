@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { brotliCompressSync, gzipSync } from 'node:zlib';
 import test from 'ava';
 import { DAY, HOUR } from '#base/time/types.js';
 import { encodeIndex, readIndex, type EvidenceIndex } from '#evidence/published/index-file.js';
@@ -18,7 +19,18 @@ const serving =
 const faults: Record<string, readonly [Fault, RegExp]> = {
   'answers 500': [(response) => response.writeHead(500).end(), /HTTP 500/],
   'resets the connection': [(response) => response.socket?.resetAndDestroy(), /ECONNRESET|socket hang up/],
-  'answers with a web page': [serving(Buffer.from('<h1>Maintenance</h1>')), /this is not/],
+  'answers with a web page': [
+    serving(Buffer.from('<h1>Maintenance</h1>')),
+    /a web page came in place of the file/,
+  ],
+  'compresses the file': [
+    (response, file) => response.writeHead(200, { 'content-encoding': 'br' }).end(brotliCompressSync(file)),
+    /sends the file compressed: br; tell the TAA/,
+  ],
+  'serves a file that was stored compressed': [
+    (response, file) => response.end(gzipSync(file)),
+    /compressed: gzip/,
+  ],
   'cuts the file off': [
     (response, file) => {
       response.writeHead(200, { 'content-length': file.length });
@@ -32,7 +44,7 @@ const faults: Record<string, readonly [Fault, RegExp]> = {
   ],
   redirects: [
     (response) => response.writeHead(302, { location: '/evidence/elsewhere' }).end(),
-    /redirects to \/evidence\/elsewhere/,
+    /redirects.*leads to \/evidence\/elsewhere/,
   ],
 };
 
@@ -235,4 +247,99 @@ test('a name in the index leads to no request and no file outside the folder', a
   }
   t.deepEqual(server.requests, ['evidence.index fault', 'evidence.index fault']);
   t.deepEqual(readdirSync(site.root), ['evidence', 'invoices']);
+});
+
+test('a server whose dates were once ahead does not hide a doubt', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  server.faults.set('*', (response, file) => {
+    const isAskedByDate = response.req.headers['if-modified-since'] !== undefined;
+    response
+      .writeHead(isAskedByDate ? 304 : 200, { 'last-modified': 'Fri, 01 Jan 2100 00:00:00 GMT' })
+      .end(file);
+  });
+  t.like(await site.check(server.address), { code: 0 });
+  site.addDoubt();
+  await site.publish();
+  t.like(await site.check(server.address), { answer: 'inDoubt' });
+});
+
+test('a warning names an index or evidence file that a cache has held for over an hour', async (t) => {
+  const site = await publishedSite(t, { records: true });
+  const server = await serveFolder(t, site.www);
+  const cachedFor =
+    (age: number): Fault =>
+    (response, file) =>
+      response
+        .writeHead(response.req.headers['if-none-match'] ? 304 : 200, { age: String(age), etag: '"1"' })
+        .end(file);
+  server.faults.set('*', cachedFor(3_600));
+  for (const name of ['genesis', site.list]) server.faults.set(name, cachedFor(1e7));
+  t.like(await site.check(server.address), { code: 0, err: '' });
+  server.faults.set('*', cachedFor(72_000));
+  for (const XDG_CACHE_HOME of [join(site.root, 'cache'), join(site.root, 'new')]) {
+    const { code, err } = await site.check(server.address, 0n, { XDG_CACHE_HOME });
+    t.is(code, 0);
+    for (const name of ['evidence.index', 'tsa1.evidence'])
+      t.true(
+        err.includes(
+          `${server.address}${name}: a cache has given a copy that is 20.0 hours old (Age: 72000)`,
+        ),
+        err,
+      );
+  }
+});
+
+test('a firewall that begins to block is a failure, and not a list that is unpublished', async (t) => {
+  const site = await publishedSite(t, { records: true });
+  const server = await serveFolder(t, site.www);
+  const block: Fault = (response) => {
+    server.faults.set('*', block);
+    response.writeHead(403).end('Request blocked');
+  };
+  server.faults.set(site.list, block);
+  const result = await site.check(server.address);
+  t.like(result, { ...UNFETCHED, failed: [site.list] });
+  t.regex(result.err, /firewall refuses the request \(HTTP 403\).*administrator/);
+});
+
+test('a server that is busy for a moment costs no answer', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  server.faults.set('evidence.index', (response) => {
+    server.faults.clear();
+    response.writeHead(503, { 'retry-after': '1' }).end();
+  });
+  t.like(await site.check(server.address), { code: 0, err: '' });
+});
+
+test('a kept connection that the server has closed is no failure', async (t) => {
+  const site = await publishedSite(t, { records: true });
+  const server = await serveFolder(t, site.www);
+  const used = new WeakSet<object>();
+  server.faults.set('*', (response, file) => {
+    const { socket } = response.req;
+    if (used.has(socket)) socket.destroy();
+    else response.end(file);
+    used.add(socket);
+  });
+  t.like(await site.check(server.address), { code: 0, err: '' });
+  t.is(server.requests.length, 7, 'each of the four files but the first was asked for twice');
+});
+
+test('the holder learns of a list that the server lacks, and of evidence that is no longer renewed', async (t) => {
+  const site = await publishedSite(t, { records: true });
+  const server = await serveFolder(t, site.www);
+  const flags = [site.invoices, '--evidence', server.address, '--genesis-hash', site.fingerprint];
+  server.faults.set(site.list, (response) => response.writeHead(404).end());
+  const summary = (await site.run(flags)).out.replaceAll(/\s+/g, ' ');
+  t.true(
+    summary.includes(`The server ${server.address} does not have these lists (HTTP 404): ${site.list}`),
+    summary,
+  );
+  t.notRegex(summary, /Lists not given/);
+
+  const old = await site.run([...flags, '-o', 'json'], 30n * DAY);
+  t.like(old.json(), { fetchWarnings: [{ url: `${server.address}tsa1.evidence`, cause: 'notRenewed' }] });
+  t.regex(old.err, /tsa1\.evidence: the server's evidence has not been renewed since .*; tell the TAA/);
 });
