@@ -124,6 +124,12 @@ notices:
   # Who is told when an entry of the register is due, by the registered name of its person responsible; without a name, for all others.
   staff: [{ name: facilities, email: facilities@example.jp }, { email: office@example.jp }]
 
+# Once a day, the node reads the CRL that the certificate of each registered time-stamping unit names. For a CA whose own certificate is
+# neither registered with the unit nor published, add "issuers: FILE".
+revocation:
+  check: true
+  #privateAddresses: false
+
 # Passwords and TLS files for TSAs that are audited by token or give anchors; may be left out. Each entry is used for exactly its URL, as
 # "taactl client show" prints it, and nothing of it goes into the log. The file of the account has two lines, name and password.
 # Without clientKey, clientCertificate is a PKCS#12 file or holds the key too. "ca" is trusted beside the public roots.

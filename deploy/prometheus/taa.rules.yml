@@ -132,9 +132,15 @@ groups:
         annotations:
           summary: 'A TSA fills the ledgers of {{ $labels.job }}. taactl doctor names the TSA, and the bytes that a year would take.'
           runbook: docs/reference/findings.md#tsas
+      - alert: TaaUnitRevoked
+        expr: max by (job) (taa_node_findings{code="UNIT_REVOKED"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'A CA has revoked a time-stamping unit of {{ $labels.job }}, whose key may be stolen. taactl doctor names the TSA.'
+          runbook: docs/reference/findings.md#tsas
       # Whatever else a node knows to be wrong. The codes that are left out have alerts of their own.
       - alert: TaaFindingStands
-        expr: taa_node_findings{level="problem",code!~"backup|certificate|index|link|notice|DEVICE_FILLS_LEDGER|SERVICE_LOST|TSA_ACCESS_CERTIFICATE_EXPIRED"}
+        expr: taa_node_findings{level="problem",code!~"backup|certificate|index|link|notice|DEVICE_FILLS_LEDGER|SERVICE_LOST|TSA_ACCESS_CERTIFICATE_EXPIRED|UNIT_REVOKED"}
         for: 15m
         labels: { severity: warning }
         annotations:

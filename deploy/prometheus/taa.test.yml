@@ -128,6 +128,7 @@ tests:
       - { alertname: TaaNoBackup, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaMixedVersions, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaDeviceFillsLedger, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaUnitRevoked, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeDown, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeRestartsOften, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaFaultRecurs, eval_time: 2h, exp_alerts: [] }
@@ -839,6 +840,21 @@ tests:
           - exp_labels: { severity: warning, job: taa }
             exp_annotations:
               summary: A TSA fills the ledgers of taa. taactl doctor names the TSA, and the bytes that a year would take.
+              runbook: docs/reference/findings.md#tsas
+
+  - name: a CA revokes a time-stamping unit
+    interval: 1m
+    input_series:
+      - series: 'taa_node_findings{job="taa",instance="tokyo",code="UNIT_REVOKED",level="problem"}'
+        values: '1x30'
+    alert_rule_test:
+      - { eval_time: 20m, alertname: TaaFindingStands, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: TaaUnitRevoked
+        exp_alerts:
+          - exp_labels: { severity: critical, job: taa }
+            exp_annotations:
+              summary: A CA has revoked a time-stamping unit of taa, whose key may be stolen. taactl doctor names the TSA.
               runbook: docs/reference/findings.md#tsas
 
   - name: a firewall cuts off every TSA for ten minutes

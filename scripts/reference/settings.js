@@ -220,6 +220,20 @@ const configKeys = {
     ],
     'notices.staff[].email': ['Where these reminders are sent.', 'required in each item'],
   },
+  'Revocation of time-stamping units': {
+    'revocation.check': [
+      'Whether the node [reads the CRLs](validity.md#what-a-node-checks) of the registered units. With `false`, it makes no such connection.',
+      '`true`',
+    ],
+    'revocation.issuers': [
+      "A file with the certificates of CAs that are neither registered with their units nor published at the address in a unit's certificate.",
+      'none',
+    ],
+    'revocation.privateAddresses': [
+      "Whether a CRL or a CA's certificate may come from a loopback, link-local or private address. Subscribers choose these addresses.",
+      '`false`',
+    ],
+  },
   'Access to TSAs': {
     'tsaAccess[].url': [
       'The URL of a TSA that is audited by token, as `taactl client show` prints it, or of a service for anchors. The files of this item are used for exactly this URL. The node reads them every five seconds.',

@@ -156,11 +156,17 @@ export class StampValidator {
     return this.#graph.certificatesOfKey(spki);
   }
 
+  /** The CAs that have signed the certificate: those under a root, or else those whose key no forger can have made. */
+  issuersOf(certificate: ForeignCertificate): readonly ForeignCertificate[] {
+    const certified = this.#graph.issuersOf(certificate);
+    return certified.length > 0 ? certified : findIssuers(certificate, this.#data);
+  }
+
   /** @param certificate is known to be genuine. Anybody can issue himself a certificate for a TSA's key, and revoke that. */
   standingOf(certificate: ForeignCertificate): Standing {
-    const certified = this.#graph.issuersOf(certificate);
-    const issuers = certified.length > 0 ? certified : findIssuers(certificate, this.#data);
-    const standings = issuers.map((issuer) => standingOf(certificate, issuer, this.#data));
+    const standings = this.issuersOf(certificate).map((issuer) =>
+      standingOf(certificate, issuer, this.#data),
+    );
     return {
       revocations: standings.flatMap(({ revocations }) => revocations).sort((a, b) => a.at - b.at),
       reports: standings.flatMap(({ reports }) => reports),

@@ -51,6 +51,7 @@ import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import { TrustedRoots } from './keys/trusted-roots.js';
 import { StaffReminders } from './delivery/staff-mail.js';
 import { TsaCertificateMonitor } from './tsa/certificate-monitor.js';
+import { RevocationMonitor } from './revocation/monitor.js';
 import { atEachPoll } from './watched-files.js';
 import type { HostEnvironment, HostOptions } from './environment.js';
 import type { Closers } from './process/closers.js';
@@ -221,6 +222,15 @@ export function openComponents(
         logger,
       }),
     );
+  closers.add(
+    new RevocationMonitor({
+      config: config.revocation,
+      node: core,
+      find: (query) => recordFinder(core.ledger, history)(query),
+      body: (hash) => served.backend.log.body(hash),
+      findings,
+    }),
+  );
   const expiry: NodeExpiryBackend = closers.add(
     new NodeExpiryBackend({
       core,

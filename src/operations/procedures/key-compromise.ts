@@ -133,13 +133,26 @@ async function resolveKey(connected: ClusterAccess, given: string): Promise<Give
     ...people,
     ...people.flatMap(({ tlsKeys }) => tlsKeys),
   ].map(({ spki }) => new Uint8Array(spki));
-  const found = new Map(known.map((spki) => [fingerprintOf(spki), spki]));
-  const [match, another] = [...found].filter(([digest]) => digest.startsWith(digits));
+  const isMeant = (bytes: Uint8Array): boolean => fingerprintOf(bytes).startsWith(digits);
+  const keys = new Map(
+    known.filter(isMeant).map((spki) => [fingerprintOf(spki), { spki, certificate: null }]),
+  );
+  const [match, another] = keys.size > 0 ? keys.values() : await findUnits(connected, isMeant);
   if (match === undefined || another !== undefined)
     throw usageError(
-      `${match === undefined ? 'no key' : 'more than one key'} of a device or a person has a SHA-256 that begins with ${digits}; of others, name the file of the certificate`,
+      `${match === undefined ? 'no key' : 'more than one key'} of a device, a unit or a person has a SHA-256 that begins with ${digits}; of others, name the file of the certificate`,
     );
-  return { spki: match[1], certificate: null };
+  return match;
+}
+
+/** A unit is known by the hash of its certificate, also after its removal. */
+async function findUnits(
+  connected: ClusterAccess,
+  isMeant: (der: Uint8Array) => boolean,
+): Promise<readonly GivenKey[]> {
+  const { unitsInCluster } = await import('../auditor/evidence/unit-directory.js');
+  const { units } = await unitsInCluster(connected);
+  return units.filter(({ der }) => isMeant(der)).map(({ spki, der }) => ({ spki, certificate: der }));
 }
 
 async function readKeyFromFile(file: string): Promise<GivenKey> {

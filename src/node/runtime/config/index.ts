@@ -13,6 +13,7 @@ import { readClock, type ClockConfig } from './clock.js';
 import { ConfigError, rootSection, type Section } from '#platform/program/config-section.js';
 import { readNotices, type NoticeConfig } from './notices.js';
 import type { HostPort } from '#platform/wire/host-port.js';
+import { readRevocationConfig, type RevocationConfig } from './revocation.js';
 import { readTsaAccess, type TsaAccess } from './tsa-access.js';
 
 /** How much of the consensus log is kept, and how fast a node may catch up. None of it can change a record. */
@@ -83,6 +84,7 @@ export interface NodeConfig {
   readonly clock: ClockConfig;
   readonly notices: NoticeConfig;
   readonly tsaAccess: readonly TsaAccess[];
+  readonly revocation: RevocationConfig;
   /** What the file probably says by mistake, each with its line. */
   readonly warnings: readonly string[];
 }
@@ -119,6 +121,7 @@ export function configOf(root: Section, furtherKeys: readonly string[] = []): No
     'clock',
     'notices',
     'tsaAccess',
+    'revocation',
     ...furtherKeys,
   ]);
   const lab = root.boolean('lab', false);
@@ -141,6 +144,7 @@ export function configOf(root: Section, furtherKeys: readonly string[] = []): No
     clock: readClock(root.section('clock'), lab),
     notices: readNotices(root.has('notices') ? root.section('notices') : null),
     tsaAccess: readTsaAccess(root),
+    revocation: readRevocationConfig(root.has('revocation') ? root.section('revocation') : null),
     warnings: root.warnings,
   };
   return { ...config, advertise: readAdvertise(root, config) };

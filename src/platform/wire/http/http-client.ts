@@ -40,6 +40,8 @@ export interface HttpRequest {
   readonly ca?: string[] | undefined;
   /** The environment that may name a proxy. */
   readonly variables: EnvironmentVariables;
+  /** As for `dial`. It does not see the address of a proxy. */
+  readonly checkAddress?: (address: string) => void;
 }
 
 export interface HttpResponse {
@@ -134,12 +136,12 @@ async function responseTo(sent: ClientRequest, request: HttpRequest): Promise<Ht
   return { status, headers, body: await readUpTo(response, request) };
 }
 
-async function connectTo(url: URL, { ca, signal, variables }: HttpRequest): Promise<Socket> {
+async function connectTo(url: URL, { ca, signal, variables, checkAddress }: HttpRequest): Promise<Socket> {
   const proxy = proxyFor(url, variables);
   const trust = { secureContext: contextTrusting(ca) };
   const socket =
     proxy === null
-      ? (await dial(addressOf(url), signal)).socket
+      ? (await dial(addressOf(url), signal, checkAddress)).socket
       : await openTunnel(proxy, url, { ca, signal });
   return url.protocol === 'https:' ? tlsForRequest(socket, hostOf(url), trust) : socket;
 }

@@ -42,13 +42,19 @@ export interface Dialled {
 /**
  * @param signal ends the look-up and the attempts, but not the connection that they have made. Without it, the kernel gives up an
  * unanswered attempt after about two minutes
+ * @param checkAddress sees each IP address before any is tried, and throws to refuse the host
  * @throws LookUpError, also if the signal ends the look-up; the signal's reason if it ends the attempts; otherwise the system's error, or
  * an AggregateError with the errors of several addresses
  */
-export async function dial({ host, port }: HostPort, signal?: AbortSignal): Promise<Dialled> {
+export async function dial(
+  { host, port }: HostPort,
+  signal?: AbortSignal,
+  checkAddress?: (address: string) => void,
+): Promise<Dialled> {
   signal?.throwIfAborted();
   const addresses = alternateFamilies(await lookUp(host, signal));
   signal?.throwIfAborted();
+  for (const address of addresses) checkAddress?.(address);
   return connectToFirst(addresses, port, signal);
 }
 

@@ -21,6 +21,19 @@ export const tsas = inArea('tsas', {
     en: 'A TSA keeps causing over ten times the records that its policy implies. Read `taactl audit tail --device DEVICE`, and ask the subscriber why. If the pace is intended, accept it with `taactl client set-policy`. If the TSA must be shut out, use `taactl client suspend-key`.',
     ja: 'ポリシーから見込まれる量の 10 倍を超える記録を、TSA が発生させ続けています。`taactl audit tail --device DEVICE` で記録を確認し、加入者に理由を尋ねてください。意図した頻度であれば、`taactl client set-policy` で認めます。TSA を遮断する必要がある場合は、`taactl client suspend-key` を使います。',
   }),
+  UNIT_REVOKED: problem(kept, {
+    alerts: ['TaaUnitRevoked'],
+    en: 'A CA has revoked the certificate of a time-stamping unit. `taactl client show DEVICE` names the subscriber, whom you ask at once. If the CA states a compromise or no reason, [report the key as stolen](doubts.md#a-stolen-time-stamping-unit). Otherwise register the next unit, and remove this one.',
+    ja: '認証局がタイムスタンプユニットの証明書を失効させました。`taactl client show DEVICE` で加入者を確認し、すぐに問い合わせてください。失効の理由が鍵の危殆化の場合や、理由が示されていない場合は、[鍵の盗難を報告](doubts.md#タイムスタンプユニットの鍵の盗難)します。それ以外の場合は、次のユニットを登録して、このユニットを削除します。',
+  }),
+  UNIT_REVOCATION_DISMISSED: note(kept, {
+    en: "The revocation of a time-stamping unit was dismissed. The note ends with the unit's certificate.",
+    ja: 'タイムスタンプユニットの失効の検出事項は解除されました。この表示は、ユニットの証明書の期限が切れると消えます。',
+  }),
+  UNIT_CRL_UNREAD: note(kept, {
+    en: 'The node could not get or verify the CRL of a time-stamping unit for a week, and so would miss a revocation. The message names the cause. If the node is meant to have no way to the internet, set `revocation.check: false`.',
+    ja: 'タイムスタンプユニットの CRL を 1 週間にわたり取得または検証できていないため、失効を見逃すおそれがあります。原因はメッセージに表示されます。ノードをインターネットに接続しない運用であれば、`revocation.check: false` を設定してください。',
+  }),
   NTP_KEY_MISSING: note(check, {
     en: 'A TSA that takes its time by NTP has no key of a node, as after a change of the members. `taactl client show DEVICE` names its subscriber. If the TSA should get time from that node too, run `taactl client ntp-keys DEVICE`, and [send out the new lines](members.md#5-send-out-the-ntp-keys).',
     ja: 'NTP で時刻を受け取っている TSA に、鍵を交付していないノードがあります。ノードの追加や交換の後に起こります。加入者は `taactl client show DEVICE` で確認できます。そのノードからも時刻を配信する場合は、`taactl client ntp-keys DEVICE` を実行して、[新しい行を加入者に送って](members.md#5-ntp-鍵を配る)ください。',

@@ -1,0 +1,225 @@
+/**
+ * Tells the operator that a CA has revoked a time-stamping unit. A thief leaves the CRL out of his documents, so holders learn of a theft
+ * only once the TAA has recorded it. The monitor orders nothing by itself: people decide whether a key was stolen.
+ */
+
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { posixLabel, type PosixSeconds } from '#base/calendar.js';
+import { sha256 } from '#base/crypto.js';
+import { messageOf } from '#base/thrown.js';
+import { DAY_S } from '#base/time/types.js';
+import { isCompromise, type Revocation } from '#evidence/validity/status.js';
+import { retirementsIn } from '#state-machine/subscribers/retirement.js';
+import { calledOff } from '../../core/health/check-alarm.js';
+import type { NodeCore } from '../../core/node.js';
+import type { RevocationConfig } from '../config/revocation.js';
+import type { FindingBoard } from '../findings/board.js';
+import type { CrlAnswer, CrlQuestion } from './crl-reading.js';
+import { UnitLists, type UnitSource, type WatchedUnit } from './unit-lists.js';
+
+const PERIOD_MS = 30_000;
+/** An hour short of a day, so that the alert comes within a day of the CRL. */
+const READ_EVERY_S = DAY_S - 3_600;
+const RETRY_S = 3_600;
+const UNREAD_DAYS = 7;
+
+const REVOKED = 'UNIT_REVOKED';
+const DISMISSED = 'UNIT_REVOCATION_DISMISSED';
+const UNREAD = 'UNIT_CRL_UNREAD';
+
+/** A finding keeps this as its data, so that it still ends rightly after a restart. */
+type Kind = 'theft' | 'hold' | 'other';
+
+const kindOf = (revocation: Revocation): Kind => {
+  if (isCompromise(revocation)) return 'theft';
+  return revocation.reason === 'certificateHold' ? 'hold' : 'other';
+};
+
+export interface RevocationMonitorOptions extends UnitSource {
+  readonly config: RevocationConfig;
+  readonly node: Pick<NodeCore, 'stateMachine' | 'impairments'>;
+  readonly findings: FindingBoard;
+  readonly now?: () => PosixSeconds;
+}
+
+interface Schedule {
+  readonly dueAt: PosixSeconds;
+  readonly failingSince: PosixSeconds | null;
+}
+
+export class RevocationMonitor {
+  readonly #options: RevocationMonitorOptions;
+  readonly #now: () => PosixSeconds;
+  readonly #lists: UnitLists;
+  readonly #timer = setInterval(() => void this.check(), PERIOD_MS);
+  /** By `nameOf` each unit, like the findings. */
+  readonly #schedules = new Map<string, Schedule>();
+  /** The findings as they stood before any dismissal. */
+  readonly #raised = new Map<string, string>();
+  #worker: Worker | null = null;
+  #isChecking = false;
+  #isClosed = false;
+
+  constructor(options: RevocationMonitorOptions) {
+    this.#options = options;
+    this.#now = options.now ?? (() => Math.floor(Date.now() / 1000));
+    this.#lists = new UnitLists(options);
+    for (const { about, data } of options.findings.active(REVOKED)) this.#raised.set(about, data[0] ?? '');
+    options.findings.onDismissed((code) => {
+      if (code === REVOKED) this.#noteDismissals();
+    });
+  }
+
+  /** Never rejects. */
+  async check(): Promise<void> {
+    const { config, node } = this.#options;
+    if (!config.check) this.#endFindings(new Map());
+    // The state of an impaired node may be behind.
+    if (!config.check || node.impairments().length > 0 || this.#isChecking) return;
+    this.#isChecking = true;
+    // An index that cannot answer has a finding of its own, and the next check asks again.
+    const isRead = await this.#lists.readNewRecords().then(
+      () => true,
+      () => false,
+    );
+    if (isRead) await this.#checkUnits();
+    this.#isChecking = false;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    void this.#worker?.terminate();
+  }
+
+  async #checkUnits(): Promise<void> {
+    const now = this.#now();
+    const units = new Map([...this.#lists.units.values()].map((unit) => [nameOf(unit), unit]));
+    this.#endFindings(units);
+    const due = [...units.values()]
+      .filter((unit) => this.#isWatched(unit) && (this.#schedules.get(nameOf(unit))?.dueAt ?? now) <= now)
+      .sort((a, b) => a.certificate.issuerName.key.localeCompare(b.certificate.issuerName.key));
+    if (due.length === 0 || this.#isClosed) return;
+    const answers = await this.#ask(due, now);
+    for (const [at, unit] of due.entries()) this.#take(unit, answers[at] as CrlAnswer, now);
+  }
+
+  async #ask(due: readonly WatchedUnit[], now: PosixSeconds): Promise<readonly CrlAnswer[]> {
+    const units = due.map(({ certificate, list }) => ({ certificate: certificate.der, list }));
+    const workerData: CrlQuestion = { units, config: this.#options.config, now };
+    try {
+      this.#worker = new Worker(new URL('./crl-worker.js', import.meta.url), { workerData });
+      const [answers] = (await once(this.#worker, 'message')) as [readonly CrlAnswer[]];
+      return answers;
+    } catch (error) {
+      return due.map(() => ({ is: 'unknown', why: messageOf(error) }));
+    }
+  }
+
+  #take(unit: WatchedUnit, answer: CrlAnswer, now: PosixSeconds): void {
+    const about = nameOf(unit);
+    if (answer.is === 'unknown') {
+      const failingSince = this.#schedules.get(about)?.failingSince ?? now;
+      this.#schedules.set(about, { dueAt: now + RETRY_S, failingSince });
+      if (now - failingSince < UNREAD_DAYS * DAY_S) return;
+      const message = `the CRL of ${describe(unit)} has not been read for ${UNREAD_DAYS} days or more: ${answer.why}`;
+      if (this.#standing(UNREAD, about)?.message !== message)
+        this.#options.findings.notify({ severity: 'warning', code: 'UNIT_CRL_UNREAD', about, message });
+      return;
+    }
+    this.#schedules.set(about, { dueAt: now + READ_EVERY_S, failingSince: null });
+    this.#end(UNREAD, about);
+    if (answer.is === 'revoked') this.#raise(unit, answer.revocation);
+    // Only a hold can end. Any other clean CRL is an old one, which a thief may have put in the way.
+    else
+      for (const code of [REVOKED, DISMISSED])
+        if (this.#kindOf(code, about) === 'hold') this.#end(code, about);
+  }
+
+  #raise(unit: WatchedUnit, revocation: Revocation): void {
+    const about = nameOf(unit);
+    const kind = kindOf(revocation);
+    const known = this.#kindOf(REVOKED, about) ?? this.#kindOf(DISMISSED, about);
+    if (known === kind || known === 'theft' || !this.#needsAction(unit, kind)) return;
+    this.#end(DISMISSED, about);
+    this.#raised.set(about, kind);
+    const message = `the CA has revoked ${describe(unit)} as of ${posixLabel(revocation.at)} (${revocation.reason ?? 'no reason given'}). ${remedyFor(unit, kind)}`;
+    this.#options.findings.notify({ severity: 'alarm', code: 'UNIT_REVOKED', about, message, data: [kind] });
+  }
+
+  /** A theft needs its report, even after the certificate's end. A TSA that has replaced its unit has dealt with any other revocation. */
+  #needsAction(unit: WatchedUnit, kind: string | undefined): boolean {
+    return kind === 'theft' ? !this.#isReported(unit) : this.#isWatched(unit) && this.#isRegistered(unit);
+  }
+
+  #endFindings(units: ReadonlyMap<string, WatchedUnit>): void {
+    for (const code of [REVOKED, DISMISSED, UNREAD])
+      for (const { about, data } of this.#options.findings.active(code)) {
+        const unit = units.get(about);
+        const stands =
+          unit !== undefined && (code === REVOKED ? this.#needsAction(unit, data[0]) : this.#isWatched(unit));
+        if (!stands) this.#end(code, about);
+      }
+  }
+
+  /** The note keeps the next CRL from raising the same finding again. */
+  #noteDismissals(): void {
+    for (const [about, kind] of this.#raised) {
+      const message = `the revocation of the unit ${about} was dismissed, and is not reported again`;
+      this.#options.findings.notify({
+        severity: 'warning',
+        code: 'UNIT_REVOCATION_DISMISSED',
+        about,
+        message,
+        data: [kind],
+      });
+    }
+    this.#raised.clear();
+  }
+
+  #isWatched(unit: WatchedUnit): boolean {
+    return this.#now() <= unit.certificate.notAfter && !this.#isReported(unit);
+  }
+
+  #isReported({ certificate }: WatchedUnit): boolean {
+    return this.#options.node.stateMachine.isKeyRetired(certificate.spki);
+  }
+
+  #isRegistered({ certificate }: WatchedUnit): boolean {
+    const { stateMachine } = this.#options.node;
+    const retirementOf = retirementsIn(stateMachine.interruptions());
+    const ownKey = sha256(certificate.spki);
+    return stateMachine
+      .devices()
+      .filter((device) => !retirementOf(device).retired)
+      .flatMap(({ units }) => units?.certificates ?? [])
+      .some(({ key, serial }) => serial === certificate.serial && equalBytes(key, ownKey));
+  }
+
+  #standing(code: string, about: string) {
+    return this.#options.findings.active(code).find((finding) => finding.about === about);
+  }
+
+  #kindOf(code: string, about: string): string | undefined {
+    return this.#standing(code, about)?.data[0];
+  }
+
+  #end(code: string, about: string): void {
+    if (code === REVOKED) this.#raised.delete(about);
+    if (this.#standing(code, about) !== undefined) this.#options.findings.notify(calledOff(code, about));
+  }
+}
+
+/** The beginning of the certificate's SHA-256, by which `taactl` takes a unit. */
+const nameOf = ({ certificate }: WatchedUnit): string => hexOf(sha256(certificate.der)).slice(0, 16);
+
+const describe = (unit: WatchedUnit): string => `the unit ${nameOf(unit)} of ${unit.device}`;
+
+function remedyFor(unit: WatchedUnit, kind: Kind): string {
+  const show = `See taactl client show ${unit.device}, and ask the subscriber at once`;
+  return kind === 'theft'
+    ? `${show}. Unless a theft is ruled out, run taactl key compromise ${nameOf(unit)} --reason TEXT`
+    : `${show} for its next unit. Then run taactl client remove-unit ${unit.device} ${nameOf(unit)}`;
+}

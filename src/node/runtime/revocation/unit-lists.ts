@@ -1,0 +1,78 @@
+/** The time-stamping units of the whole log whose certificates name a CRL. The state knows only the present units, and no addresses. */
+
+import { recordOf } from '#evidence/log/audit-records.js';
+import { unitCertificatesIn, withoutIssuers } from '#evidence/moment/units.js';
+import {
+  crlAddresses,
+  readForeignCertificate,
+  type ForeignCertificate,
+} from '#evidence/validity/certificate.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { FindRecords } from '#reporting/compliance/gather.js';
+import { recordAs } from '#state-machine/records/index.js';
+import { webAddresses } from './crl-reading.js';
+
+export interface WatchedUnit {
+  readonly certificate: ForeignCertificate;
+  /** The DER certificates of the list in which it was last registered. */
+  readonly list: readonly Uint8Array[];
+  readonly device: string;
+}
+
+export interface UnitSource {
+  /** Searches the log as it is now. */
+  readonly find: FindRecords;
+  /** @throws RpcError NOT_FOUND if the body is erased */
+  readonly body: (hash: Uint8Array) => Promise<{ readonly bytes: Uint8Array }>;
+}
+
+const RECORDS_AT_ONCE = 1_000;
+
+export class UnitLists {
+  /** By the id of each certificate. */
+  readonly units = new Map<string, WatchedUnit>();
+  readonly #source: UnitSource;
+  /** The records before this leaf have been read. */
+  #nextLeaf = 0;
+
+  constructor(source: UnitSource) {
+    this.#source = source;
+  }
+
+  /** After a rejection, the next call goes on at the same record. */
+  async readNewRecords(): Promise<void> {
+    for (;;) {
+      const query = {
+        filter: { type: 'units' },
+        start: this.#nextLeaf,
+        limit: RECORDS_AT_ONCE,
+        oldest: true,
+      } as const;
+      const found = await this.#source.find(query);
+      if (found.length === 0) return;
+      for (const { index, leaf } of found) {
+        const { device, details } = recordAs('units', recordOf(leaf)) ?? {};
+        if (device !== undefined && details !== undefined) this.#add(device, await this.#bodyOf(details));
+        this.#nextLeaf = index + 1;
+      }
+    }
+  }
+
+  #add(device: string, body: Uint8Array): void {
+    const listed = unitCertificatesIn(body);
+    for (const { der } of withoutIssuers(listed)) {
+      const certificate = readForeignCertificate(der);
+      if (certificate === null || webAddresses(crlAddresses(certificate)).length === 0) continue;
+      this.units.set(certificate.id, { certificate, list: listed.map((one) => one.der), device });
+    }
+  }
+
+  async #bodyOf(hash: Uint8Array): Promise<Uint8Array> {
+    try {
+      return (await this.#source.body(hash)).bytes;
+    } catch (error) {
+      if (error instanceof RpcError && error.reason === 'NOT_FOUND') return new Uint8Array(0);
+      throw error;
+    }
+  }
+}

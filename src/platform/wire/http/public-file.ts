@@ -1,0 +1,88 @@
+/**
+ * Gets a file from an address that a stranger has written, such as that of a CRL in a certificate. Such an address must not make this host
+ * ask its own services or its neighbours, so only public addresses are dialled, also after a redirection.
+ */
+
+import { BlockList, isIP } from 'node:net';
+import { isLoopback } from '#base/loopback.js';
+import { httpExchange } from './http-client.js';
+import { errorText } from './network-errors.js';
+import { hostOf, type EnvironmentVariables } from './proxy.js';
+
+export interface PublicFileOptions {
+  readonly maxBytes: number;
+  /** Also dials loopback, link-local and private addresses. */
+  readonly allowsPrivate: boolean;
+  /** The setting that allows them, for the message. */
+  readonly privateSetting: string;
+  readonly variables: EnvironmentVariables;
+  readonly userAgent: string;
+  /** For the whole download. */
+  readonly timeoutMs?: number;
+}
+
+export type PublicFile = { readonly bytes: Uint8Array } | { readonly failure: string };
+
+const TIMEOUT_MS = 60_000;
+/** CAs move their files to content networks. */
+const MAX_REDIRECTIONS = 3;
+
+/** The blocks of IANA's special-purpose registries that are not globally reachable, multicast, and those that wrap an IPv4 address. */
+const special = new BlockList();
+for (const block of [
+  ...['0.0.0.0/8', '10.0.0.0/8', '100.64.0.0/10', '127.0.0.0/8', '169.254.0.0/16', '172.16.0.0/12'],
+  ...['192.0.0.0/24', '192.168.0.0/16', '198.18.0.0/15', '224.0.0.0/3'],
+  ...['::/96', '64:ff9b:1::/48', '2001::/32', '2002::/16', 'fc00::/7', 'fe80::/9', 'ff00::/8'],
+]) {
+  const [network = '', prefix] = block.split('/');
+  special.addSubnet(network, Number(prefix), isIP(network) === 4 ? 'ipv4' : 'ipv6');
+}
+
+/** @param address an IP address. An IPv4-mapped one counts as its IPv4 address */
+export const isPublicAddress = (address: string): boolean =>
+  !special.check(address, isIP(address) === 4 ? 'ipv4' : 'ipv6');
+
+/** Null unless it is an HTTP address without an account. Certificates also name LDAP addresses. */
+export function parseWebAddress(text: string, base?: URL): URL | null {
+  const url = URL.parse(text, base);
+  const isWeb = url !== null && ['http:', 'https:'].includes(url.protocol);
+  return isWeb && url.username === '' && url.password === '' ? url : null;
+}
+
+/** Never rejects. */
+export async function getPublicFile(address: URL, options: PublicFileOptions): Promise<PublicFile> {
+  const { maxBytes, allowsPrivate, variables, userAgent, timeoutMs = TIMEOUT_MS } = options;
+  const notPublic = (host: string): Error =>
+    new Error(`${host} is not a public address; if it is your own CA's, use ${options.privateSetting}`);
+  const checkAddress = (ip: string): void => {
+    if (!allowsPrivate && !isPublicAddress(ip)) throw notPublic(ip);
+  };
+  const request = {
+    method: 'GET',
+    headers: { 'User-Agent': userAgent, 'Accept-Encoding': 'identity', 'Cache-Control': 'no-cache' },
+    maxResponseBytes: maxBytes + 1,
+    signal: AbortSignal.timeout(timeoutMs),
+    variables,
+    checkAddress,
+  } as const;
+  try {
+    let url = address;
+    for (let redirections = 0; redirections <= MAX_REDIRECTIONS; redirections++) {
+      // A proxy looks a name up by itself, so what the spelling shows is refused here.
+      const host = hostOf(url);
+      if (isIP(host) !== 0) checkAddress(host);
+      else if (!allowsPrivate && isLoopback(host)) throw notPublic(host);
+      const { status, headers, body } = await httpExchange(url, request);
+      if (status === 200 && body.length > maxBytes)
+        return { failure: `the file is larger than ${maxBytes} bytes` };
+      if (status === 200) return { bytes: body };
+      const isRedirected = status >= 300 && status < 400 && headers.location !== undefined;
+      const next = isRedirected ? parseWebAddress(headers.location ?? '', url) : null;
+      if (next === null) return { failure: `the server answers HTTP ${status}` };
+      url = next;
+    }
+    return { failure: `the server redirects more than ${MAX_REDIRECTIONS} times` };
+  } catch (error) {
+    return { failure: errorText(error) };
+  }
+}
