@@ -1,11 +1,24 @@
 // The archive of the intake. It has a folder for each document and stamp, in `pending`, `accepted` or `returned`. No file is ever overwritten.
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** @typedef {import('taa/verify').SentDocument} SentDocument */
 /** @typedef {import('taa/verify').DocumentAnswer} DocumentAnswer */
 /** @typedef {'pending' | 'accepted' | 'returned'} Status */
+
+const DRAFT = '.draft-';
+/** A younger draft may belong to another process that is still writing it. */
+const MAX_DRAFT_AGE_MS = 86_400_000;
 
 /** @param {string} path */
 export const readIfPresent = (path) => (existsSync(path) ? readFileSync(path) : null);
@@ -53,15 +66,41 @@ export class Archive {
    * @returns {{ document: SentDocument, storedAt: Date }}
    */
   read(status, id) {
-    const folder = join(this.#root, status, id);
-    const { file, storedAt } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'));
+    const { name, storedAt } = this.label(status, id);
+    const paths = this.paths(status, id);
     const document = {
-      name: file,
-      bytes: readFileSync(join(folder, 'document')),
-      token: readIfPresent(join(folder, 'document.tsr')),
-      proof: readIfPresent(join(folder, 'withdrawn.proof')) ?? readIfPresent(join(folder, 'document.proof')),
+      name,
+      bytes: readFileSync(paths.document),
+      token: paths.token === null ? null : readFileSync(paths.token),
+      proof: paths.proof === null ? null : readFileSync(paths.proof),
     };
-    return { document, storedAt: new Date(storedAt) };
+    return { document, storedAt };
+  }
+
+  /**
+   * The name under which a document came in, and when it was stored.
+   * @param {Status} status
+   * @param {string} id
+   * @returns {{ name: string, storedAt: Date }}
+   */
+  label(status, id) {
+    const { file, storedAt } = JSON.parse(readFileSync(join(this.#root, status, id, 'result.json'), 'utf8'));
+    return { name: file, storedAt: new Date(storedAt) };
+  }
+
+  /**
+   * @param {Status} status
+   * @param {string} id
+   */
+  paths(status, id) {
+    const folder = join(this.#root, status, id);
+    /** @param {string} name */
+    const ifPresent = (name) => (existsSync(join(folder, name)) ? join(folder, name) : null);
+    return {
+      document: join(folder, 'document'),
+      token: ifPresent('document.tsr'),
+      proof: ifPresent('withdrawn.proof') ?? ifPresent('document.proof'),
+    };
   }
 
   /**
@@ -91,7 +130,7 @@ export class Archive {
     // A removal that is interrupted must not leave half a folder in `pending`.
     const removed = this.#newDraft();
     renameSync(join(this.#root, 'pending', id), removed);
-    rmSync(removed, { recursive: true });
+    rmSync(removed, { recursive: true, force: true });
   }
 
   /**
@@ -101,6 +140,24 @@ export class Archive {
    */
   storeWithdrawal(id, proof) {
     this.#createFile(join('accepted', id, 'withdrawn.proof'), proof);
+  }
+
+  /**
+   * Whether a person has looked at the document's signs of an edit, and has accepted them by making this file.
+   * @param {string} id
+   */
+  isReviewed(id) {
+    return existsSync(join(this.#root, 'reviewed', id));
+  }
+
+  /** A process that is killed leaves its draft, which may hold a whole document. */
+  removeOldDrafts() {
+    for (const name of readdirSync(this.#root).filter((one) => one.startsWith(DRAFT))) {
+      const path = join(this.#root, name);
+      const stats = statSync(path, { throwIfNoEntry: false });
+      if (stats !== undefined && Date.now() - stats.mtimeMs > MAX_DRAFT_AGE_MS)
+        rmSync(path, { recursive: true, force: true });
+    }
   }
 
   /** @param {string} fingerprint */
@@ -146,6 +203,6 @@ export class Archive {
   }
 
   #newDraft() {
-    return join(this.#root, `.draft-${randomUUID()}`);
+    return join(this.#root, DRAFT + randomUUID());
   }
 }

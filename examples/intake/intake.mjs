@@ -45,15 +45,29 @@ export async function openVerifier(taas, archive) {
   return verifier;
 }
 
-/** What the service does for each next step. The nightly job takes each pending document in again. */
+/** What the service does for each next step. A held document is pending too. The nightly job takes each pending document in again. */
 const statuses = /** @type {const} */ ({
   none: 'accepted',
   wait: 'pending',
+  review: 'held',
   fetchEvidence: 'pending',
   fetchLists: 'pending',
   askForProof: 'returned',
   askSender: 'returned',
 });
+
+/**
+ * A review can end the hold on a document, but cannot make its date final.
+ * @param {import('taa/verify').DocumentAnswer} result
+ * @param {boolean} isReviewed
+ */
+export function chooseStatus(result, isReviewed) {
+  if (result.next !== 'review' || !isReviewed) return statuses[result.next];
+  const isFinal = [result, ...result.contents].every(({ answer }) =>
+    ['yes', 'yesWithoutInterlock'].includes(answer),
+  );
+  return isFinal ? 'accepted' : 'pending';
+}
 
 /**
  * @param {Verifier} verifier
@@ -63,9 +77,10 @@ const statuses = /** @type {const} */ ({
  */
 export async function takeIn(verifier, document, archive, now) {
   const result = await verifier.checkDocument(document, now);
-  const status = statuses[result.next];
   const id = idOf(document);
-  if (status === 'pending' && !archive.has('accepted', id)) archive.store(status, document, result, now);
+  const status = chooseStatus(result, archive.isReviewed(id));
+  const isWaiting = status === 'pending' || status === 'held';
+  if (isWaiting && !archive.has('accepted', id)) archive.store('pending', document, result, now);
   if (status === 'accepted') {
     const proof = (await verifier.makeProof(document, now)) ?? document.proof;
     archive.store(status, { ...document, proof }, result, now);

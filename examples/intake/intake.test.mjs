@@ -8,6 +8,7 @@ import { Verifier } from 'taa/verify';
 import { Archive } from './archive.mjs';
 import { openVerifier, takeIn } from './intake.mjs';
 import { runNightly } from './nightly.mjs';
+import { parseQuarter, reportQuarter } from './report.mjs';
 
 const fingerprint = '5cd43bc01d352ee31c3852552857aa59c2b106a2d02b0c9b306a1037928fb414';
 const samples = join(import.meta.dirname, 'samples');
@@ -84,6 +85,22 @@ test('an invoice whose evidence never comes is returned after two weeks, and is 
   assert.deepEqual(await nightOf(archive, { ...firstDay, now: outage.now }), ['fresh.pdf: returned']);
   assert.deepEqual(archive.ids('pending'), []);
   assert.deepEqual(archive.ids('returned'), [taken[0].id]);
+});
+
+test('the report for a quarter names each invoice of that quarter as its sender did', async () => {
+  const { archive } = await intakeOf(alone('good.pdf'), withToken('doubted.txt'));
+  const verifier = await openVerifier([{ address: firstDay.address, fingerprint }], archive);
+  /** @param {string} firstMonth */
+  const reportFrom = (firstMonth) => {
+    const quarter = parseQuarter(firstMonth, 'ja');
+    assert.ok(quarter);
+    return reportQuarter(verifier, archive, { ...quarter, language: 'ja' }, firstDay.now);
+  };
+  const { html, summary } = await reportFrom('2026-10');
+  assert.match(html, /good\.pdf/);
+  assert.match(html, /doubted\.txt/);
+  assert.partialDeepStrictEqual(summary, { next: 'none', documents: 2 });
+  assert.partialDeepStrictEqual((await reportFrom('2027-01')).summary, { documents: 0, outsidePeriod: 2 });
 });
 
 const bad = [

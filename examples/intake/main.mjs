@@ -1,15 +1,16 @@
-// Takes in the documents that the command line names, or runs the nightly job. A document's token and proof file lie beside it, as NAME.tsr
-// and NAME.proof.
-import { readFileSync } from 'node:fs';
+// Takes in the documents that the command line names, runs the nightly job, or writes the report for a quarter. A document's token and
+// proof file lie beside it, as NAME.tsr and NAME.proof.
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { TrustError } from 'taa/verify';
 import { Archive, readIfPresent } from './archive.mjs';
 import { openVerifier, takeIn } from './intake.mjs';
 import { runNightly } from './nightly.mjs';
+import { parseQuarter, reportQuarter } from './report.mjs';
 
-const USAGE =
-  'usage: main.mjs (--taa ADDRESS --fingerprint HEX)... --archive FOLDER [--now DATE] (--nightly | DOCUMENT...)';
+const USAGE = `usage: main.mjs (--taa ADDRESS --fingerprint HEX)... --archive FOLDER [--now DATE] TASK
+TASK is DOCUMENT..., or --nightly, or --report NAME.html --quarter FIRST-MONTH [--language ja], as in --quarter 2026-10`;
 const exitCodes = { usage: 2, withdrawn: 4, unchecked: 6 };
 
 const { values, positionals: paths } = parseArgs({
@@ -19,20 +20,34 @@ const { values, positionals: paths } = parseArgs({
     fingerprint: { type: 'string', multiple: true, default: [] },
     archive: { type: 'string' },
     nightly: { type: 'boolean', default: false },
+    report: { type: 'string' },
+    quarter: { type: 'string', default: '' },
+    language: { type: 'string', default: 'en' },
     now: { type: 'string' },
   },
 });
 const now = values.now === undefined ? new Date() : new Date(values.now);
 const hasTaas = values.taa.length > 0 && values.taa.length === values.fingerprint.length;
-const hasOneTask = values.nightly === (paths.length === 0);
-if (!hasTaas || !hasOneTask || values.archive === undefined || Number.isNaN(now.getTime())) {
+const hasOneTask =
+  [paths.length > 0, values.nightly, values.report !== undefined].filter(Boolean).length === 1;
+const language = values.language === 'ja' ? 'ja' : 'en';
+const quarter = parseQuarter(values.quarter, language);
+const isReportComplete = values.report?.endsWith('.html') && quarter !== null && language === values.language;
+const isTaskComplete = values.report === undefined || isReportComplete;
+if (
+  !hasTaas ||
+  !hasOneTask ||
+  !isTaskComplete ||
+  values.archive === undefined ||
+  Number.isNaN(now.getTime())
+) {
   console.error(USAGE);
   process.exit(exitCodes.usage);
 }
 
 const archive = new Archive(values.archive);
 // A mistyped folder would otherwise pass for an archive in which nothing was withdrawn.
-if (values.nightly && !archive.exists) {
+if (paths.length === 0 && !archive.exists) {
   console.error(`${values.archive} is not the archive of an intake`);
   process.exit(exitCodes.usage);
 }
@@ -55,11 +70,34 @@ function print({ status, id, result, error }) {
   }
   // The sender chose the name, which may hold a line break.
   const name = result.file.replaceAll(/\p{Cc}/gu, '?');
-  const place = status === 'withdrawn' ? ` in accepted/${id}` : '';
-  console.log(`${name}: ${status} (${result.answer}, next: ${result.next})${place}`);
-  for (const { taa, file, reason } of result.failedReads)
+  const why =
+    status === 'renew'
+      ? `the TSA's certificate ends at ${result.certificateEnds?.replace(/\.\d+/, '')}`
+      : `${result.answer}, next: ${result.next}`;
+  const needsPerson = ['withdrawn', 'held', 'renew'].includes(status);
+  const place = needsPerson ? ` in ${archive.has('accepted', id) ? 'accepted' : 'pending'}/${id}` : '';
+  console.log(`${name}: ${status} (${why})${place}`);
+  noteFailures(result.failedReads);
+}
+
+/** @param {readonly import('taa/verify').FailedRead[]} failedReads */
+function noteFailures(failedReads) {
+  for (const { taa, file, reason } of failedReads)
     seenFailures.add(`${file} of the TAA ${taa} cannot be read: ${reason}`);
 }
+
+if (values.report !== undefined && quarter !== null) {
+  const { html, csv, summary } = await reportQuarter(verifier, archive, { ...quarter, language }, now);
+  const csvPath = values.report.replace(/html$/, 'csv');
+  writeFileSync(values.report, html);
+  writeFileSync(csvPath, csv);
+  const { documents, outsidePeriod, next, failedReads } = summary;
+  console.log(
+    `${values.report}, ${csvPath}: ${documents} listed, ${outsidePeriod} outside the quarter (next: ${next})`,
+  );
+  if (next !== 'none') process.exitCode = exitCodes.unchecked;
+  noteFailures(failedReads);
+} else archive.removeOldDrafts();
 
 for (const path of paths) {
   const document = {

@@ -1,5 +1,6 @@
 // The nightly job of the intake. It checks the accepted documents again, because a Yes can be withdrawn, and it retries the pending ones.
-import { takeIn } from './intake.mjs';
+// It also names the documents whose stamps must be renewed.
+import { chooseStatus, takeIn } from './intake.mjs';
 
 /** @typedef {import('taa/verify').Verifier} Verifier */
 /** @typedef {import('taa/verify').DocumentAnswer} DocumentAnswer */
@@ -7,8 +8,9 @@ import { takeIn } from './intake.mjs';
 
 /**
  * `withdrawn`: an accepted document has lost its Yes. `unchecked`: no current evidence says whether it still has its Yes.
+ * `held`: a person must look at the signs of an edit. `renew`: the TSA's certificate ends soon, or has ended.
  * @typedef {object} Finding
- * @property {import('./archive.mjs').Status | 'withdrawn' | 'unchecked'} status
+ * @property {import('./archive.mjs').Status | 'withdrawn' | 'unchecked' | 'held' | 'renew'} status
  * @property {string} id
  * @property {DocumentAnswer} [result]
  * @property {string} [error] why the document's folder cannot be used
@@ -16,9 +18,10 @@ import { takeIn } from './intake.mjs';
 
 /** Evidence is published within four days. A document that waits much longer is of a TSA that publishes none, and needs a proof file. */
 const MAX_PENDING_MS = 14 * 86_400_000;
+const RENEW_WITHIN_MS = 90 * 86_400_000;
 
 /**
- * Yields a finding for each pending document, and for each accepted one that has no Yes tonight.
+ * Yields a finding for each pending document, and for each accepted one that has no Yes tonight, or whose stamp must be renewed.
  * @param {Verifier} verifier
  * @param {Archive} archive
  * @param {Date} now
@@ -31,8 +34,7 @@ export async function* runNightly(verifier, archive, now) {
   ];
   for (const { id, work } of jobs)
     try {
-      const finding = await work(verifier, archive, id, now);
-      if (finding !== null) yield finding;
+      yield* await work(verifier, archive, id, now);
     } catch (error) {
       // One damaged folder must not hide the withdrawal of another document.
       yield { status: 'unchecked', id, error: String(error) };
@@ -52,17 +54,27 @@ const lacksEvidence = ({ answer, next }) =>
  * @param {Archive} archive
  * @param {string} id
  * @param {Date} now
- * @returns {Promise<Finding | null>}
+ * @returns {Promise<Finding[]>}
  */
 async function checkAgain(verifier, archive, id, now) {
   const { document } = archive.read('accepted', id);
   const result = await verifier.checkDocument(document, now);
+  if (![result, ...result.contents].every(lacksEvidence)) {
+    const proof = await verifier.makeProof(document, now);
+    if (proof !== null) archive.storeWithdrawal(id, proof);
+    return [{ status: 'withdrawn', id, result }];
+  }
+  /** @type {Finding[]} */
+  const findings = [];
+  const status = chooseStatus(result, archive.isReviewed(id));
+  if (status === 'held') findings.push({ status, id, result });
   // A cached file answers for up to seven days, but somebody must learn that the server has failed.
-  if (result.next === 'none' && result.failedReads.length === 0) return null;
-  if ([result, ...result.contents].every(lacksEvidence)) return { status: 'unchecked', id, result };
-  const proof = await verifier.makeProof(document, now);
-  if (proof !== null) archive.storeWithdrawal(id, proof);
-  return { status: 'withdrawn', id, result };
+  else if (status !== 'accepted' || result.failedReads.length > 0)
+    findings.push({ status: 'unchecked', id, result });
+  const { certificateEnds } = result;
+  if (certificateEnds !== null && Date.parse(certificateEnds) - now.getTime() <= RENEW_WITHIN_MS)
+    findings.push({ status: 'renew', id, result });
+  return findings;
 }
 
 /**
@@ -70,7 +82,7 @@ async function checkAgain(verifier, archive, id, now) {
  * @param {Archive} archive
  * @param {string} id
  * @param {Date} now
- * @returns {Promise<Finding>}
+ * @returns {Promise<Finding[]>}
  */
 async function retry(verifier, archive, id, now) {
   const { document, storedAt } = archive.read('pending', id);
@@ -78,9 +90,9 @@ async function retry(verifier, archive, id, now) {
   const { status, result } = finding;
   // A failed server is not the sender's fault.
   const isOverdue = now.getTime() - storedAt.getTime() > MAX_PENDING_MS && result.failedReads.length === 0;
-  if (status === 'accepted' || (status === 'pending' && !isOverdue)) return finding;
+  if (status === 'accepted' || status === 'held' || (status === 'pending' && !isOverdue)) return [finding];
   // The sender may have discarded the document meanwhile, so it is kept.
   archive.store('returned', document, result, now);
   archive.endPending(id);
-  return { status: 'returned', id, result };
+  return [{ status: 'returned', id, result }];
 }

@@ -15,8 +15,8 @@ import { isBytes } from './arguments.js';
 import { endingOfToken } from './sent-folder.js';
 
 /**
- * Gives the contents of a file, and may be called several times. A `Blob`, as from `fs.openAsBlob`, is read in parts, so a large file
- * need not fit into memory. If the function throws, the file gets the answer `unreadable`.
+ * Gives the contents of a file, and is called several times, for a ZIP file again for each file in it. So give a large file as a `Blob`,
+ * as from `fs.openAsBlob`, which is read in parts. If the function throws, the file gets the answer `unreadable`.
  */
 export type OpenFile = () => Promise<Uint8Array | Blob> | Uint8Array | Blob;
 

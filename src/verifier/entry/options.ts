@@ -35,9 +35,9 @@ export interface VerifierSettings {
   readonly confirmed?: boolean | undefined;
   /** DER root certificates of outside time-stamping services. Demands an outside date, as `taactl check --tsa-roots` does. */
   readonly outsideDateRoots?: readonly Uint8Array[] | undefined;
-  /** The total size of the files from `read` that stay in memory. The file that was used longest ago goes first. By default 256 MiB. */
+  /** The total size of the files from `read` that stay in memory. The file that was used longest ago goes first, but its doubts stay. By default 256 MiB. */
   readonly cacheBytes?: number | undefined;
-  /** The total size of one TAA's hourly lists that `addEvidence` takes. By default 256 MiB. */
+  /** The total size of one TAA's hourly lists that `addEvidence` takes. By default 256 MiB, or 20 hours of 100 tokens a second. */
   readonly maxListBytes?: number | undefined;
 }
 

@@ -130,7 +130,8 @@ export class Verifier {
   }
 
   /**
-   * Gives one result, whatever the name and the bytes of the document.
+   * Gives one result, whatever the name and the bytes of the document. To check a token without its document, give the token as `bytes`,
+   * under a name such as `a.tsr`. The answer is then `contentMissing`, and `clock` has the answer about the clock.
    * @param now the present time, against which evidence ages
    */
   async checkDocument(document: SentDocument, now: Date): Promise<DocumentAnswer> {

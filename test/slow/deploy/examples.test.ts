@@ -7,12 +7,15 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';
+import { HOUR } from '#base/time/types.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { formatEnrolment } from '#platform/files/enrolment-file.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { enrol } from '#sdk/index.js';
 import { blocksOf, guideText } from '../../sites/support/guides.js';
 import { npmEnvironment } from '../../support/cluster/builds/npm-environment.js';
+import { anchor, first as outsideService } from '../../support/evidence/anchoring.js';
 import { publishedEvidence } from '../../support/evidence/coverage.js';
 import { genesisFixture, signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
@@ -92,7 +95,10 @@ for (const [name, project] of Object.entries({ 'taa-sdk': withSdk, taa: withTaa 
     t.is(await project.type(project.command('intake/main.mjs')), blocksOf(project.readme, 'text')[0] ?? '');
     const stdout = blocksOf(project.readme, 'text')[1];
     t.like(await t.throwsAsync(project.type(project.command('--nightly'))), { code: 4, stdout });
-    t.regex(await project.type(project.command('intake.test.mjs')), / pass 10$/m);
+    const reported = { code: 6, stdout: blocksOf(project.readme, 'text')[2] };
+    t.like(await t.throwsAsync(project.type(project.command('--quarter'))), reported);
+    t.regex(readFileSync(join(project.path, '2026-10.html'), 'utf8'), /疑義あり：.doubted\.txt/);
+    t.regex(await project.type(project.command('intake.test.mjs')), / pass 11$/m);
   });
 
   test.serial(
@@ -121,9 +127,40 @@ test.serial('the examples agree with the types of the packed SDK', async (t) => 
   const programs = readdirSync(join(withSdk.path, 'examples'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.mjs'))
     .map((name) => join('examples', name));
-  t.is(programs.length, 8);
+  t.is(programs.length, 9);
   t.is(await withSdk.compile('--noEmit', '--allowJs', '--checkJs', ...programs), '');
 });
+
+const isAboutFolder = (code: string): boolean => code.includes('checkFiles');
+
+/** The log of the test has a fixed date, which the program gets as its present. */
+function runGuideProgram(code: string, tsa: StampingTsa, address: string): Promise<string> {
+  const clock = `import { mock } from 'node:test'; mock.timers.enable({ apis: ['Date'], now: ${tsa.now.getTime()} });`;
+  withSdk.write('clock.mjs', clock);
+  withSdk.write('check.mts', code.replace('ADDRESS', address).replace('FINGERPRINT', tsa.fingerprint));
+  return withSdk.type('node --import ./clock.mjs check.mts');
+}
+
+test.serial(
+  'fifteen lines check a folder for a quarter with both demands, and write the report in Japanese',
+  async (t) => {
+    const tsa = new StampingTsa({ isRecording: true });
+    mkdirSync(join(withSdk.path, 'invoices', 'december'), { recursive: true });
+    withSdk.write('invoices/december/請求書.pdf', await tsa.stampPdf());
+    withSdk.write('outside-root.pem', encodePem('CERTIFICATE', outsideService.root));
+    await anchor(tsa.tsa, 2n * HOUR);
+    const evidence = await publishedEvidence(tsa.tsa);
+    const site = new MemoryFolder(tsa.genesis).publish({ tsa: evidence }, await tsa.hourlyList());
+    const code = blocksOf(guideText('audit/other-verifiers.md'), 'ts').find(isAboutFolder) ?? '';
+    t.true(code.trim().split('\n').length <= 15);
+    t.is(await runGuideProgram(code, tsa, await site.serve(t)), 'invoices/december/請求書.pdf yes none\n');
+    t.is(await withSdk.compile('--noEmit', 'check.mts'), '');
+    t.regex(
+      readFileSync(join(withSdk.path, 'report.html'), 'utf8'),
+      /時刻を確認できました.*2026-10-01 00:00:00（日本時間）から.*確認済みのタイムスタンプを要求.*外部による日付の証明を要求.*請求書\.pdf/s,
+    );
+  },
+);
 
 test.serial(
   'with an address and a fingerprint, ten lines get a recorded token its Yes without a proof file',
@@ -142,13 +179,7 @@ test.serial(
     t.deepEqual(japanese, english);
     const [first = ''] = english;
     t.true(first.trim().split('\n').length <= 10);
-    // The log of the test has a fixed date.
-    const clock = `import { mock } from 'node:test'; mock.timers.enable({ apis: ['Date'], now: ${tsa.now.getTime()} });`;
-    withSdk.write('clock.mjs', clock);
-    const check = (code: string): Promise<string> => {
-      withSdk.write('check.mts', code.replace('ADDRESS', address).replace('FINGERPRINT', tsa.fingerprint));
-      return withSdk.type('node --import ./clock.mjs check.mts');
-    };
+    const check = (code: string) => runGuideProgram(code, tsa, address);
     t.regex(await check(first), /^yes none .*on record/);
 
     tsa.tsa.audit();
@@ -156,7 +187,10 @@ test.serial(
     withSdk.write('invoice.pdf.proof', await tsa.proof());
     withSdk.write('audit.receipt', await receiptFromLog(tsa.tsa.log(), tsa.device, 1));
     withSdk.write('audit.doubts', await tsa.tsa.doubtsFile());
-    t.regex(await check(english.join('')), /^yes none .*\nyes\nyes none 2026-12-23T\S+Z\n$/);
+    t.regex(
+      await check(english.filter((code) => !isAboutFolder(code)).join('')),
+      /^yes none .*\nyes\nyes none 2026-12-23T\S+Z\n$/,
+    );
     t.is(await withSdk.compile('--noEmit', 'check.mts'), '');
     withSdk.write('invoice.pdf', bytesOf('another invoice'));
     t.regex(await check(first), /^\w+ askSender /);

@@ -320,9 +320,9 @@ body:has(form, .summary) {
   width: 1%;
   white-space: nowrap;
 }
-/* Sixteen digits tell the files apart. */
+/* Room for at least 16 digits, which tell the files apart, and for an ellipsis of full width. */
 #brief code {
-  width: 17.2ch;
+  width: 18.5ch;
   margin: 0;
   overflow: hidden;
   font-size: 0.75rem;
