@@ -22,7 +22,7 @@ const modules = {
   'platform/pki': [...foundation, 'platform/files', 'platform/wire'],
   'state-machine/register': foundation,
   'state-machine': [...foundation, 'audit', 'state-machine/register'],
-  'reporting/notices': [...foundation, 'state-machine', 'state-machine/register'],
+  'reporting/notices': [...foundation, 'state-machine', 'state-machine/register', 'reporting/history'],
   'reporting/history': [...foundation, 'state-machine', 'state-machine/register'],
   'reporting/reports': [...foundation, 'state-machine', 'state-machine/register', 'reporting/history'],
   'reporting/certificates': [...foundation, 'reporting/reports'],

@@ -3,6 +3,7 @@
 import { evidenceGapTexts } from '#state-machine/audits/conditions.js';
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 import { isDrillReason } from './drill-reason.js';
+import type { RecordedTime } from './recorded-time.js';
 import { fill, oneLine, parseTemplate, type Message, type Template } from './template.js';
 import { auditsInconclusiveEn, deviceTerminatedEn, drillOverEn, textsEn } from './texts-en.js';
 import { auditsInconclusiveJa, deviceTerminatedJa, drillOverJa, textsJa } from './texts-ja.js';
@@ -115,6 +116,7 @@ export interface RenderedNotice extends Message {
   /** Leaf of the notice. */
   readonly notice: number;
   readonly topic: NoticeKind;
+  readonly recordedTime: RecordedTime;
   /** The content in machine-readable form. */
   readonly values: Readonly<Record<string, string>>;
 }

@@ -127,7 +127,7 @@ function periodText(since: string | undefined, until: string | undefined, langua
 }
 
 /** `2026-12-24 08:00:00 JST (2026-12-23 23:00:00 UTC)`: both dates, because they differ for nine hours of every day. */
-function instantText(tai: bigint, leapTable: LeapTable): string {
+export function instantText(tai: bigint, leapTable: LeapTable): string {
   const plain = (label: string): string => label.slice(0, 19).replace('T', ' ');
   const instant = taiNs(tai);
   return `${plain(formatJst(instant, leapTable))} JST (${plain(formatUtc(instant, leapTable))} UTC)`;

@@ -11,6 +11,7 @@ import { createNoticeBackend } from '#node/runtime/backends/notices.js';
 import { encodeDetails } from '#state-machine/subscribers/details.js';
 import { consoleOf, nodeOf, refusalOf } from '../../support/console/world.js';
 import { faultsInto } from '../../support/node/core/contained-faults.js';
+import { leafRangesOf } from '../../support/node/core/leaf-ranges.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 
 const KANA = /[\p{Script=Hiragana}\p{Script=Katakana}]/u;
@@ -34,7 +35,7 @@ async function consoleWithNotices(t: ExecutionContext) {
     cluster: 'taa.example',
     faults: faultsInto([]),
     stateMachine,
-    leaf: (index, done) => done(leaves[index] ?? null),
+    ledger: () => leafRangesOf(leaves),
     body: (hash, done) => done(bodies.get(hexOf(hash)) ?? null),
     document: (_hash, done) => done(null),
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),

@@ -76,7 +76,14 @@ function withNotice(
       }),
       details: () => Promise.resolve({ name: 'Example', language: 'en', contacts: [contact] }),
       write: (notice) =>
-        Promise.resolve({ notice, topic: 'deviceStopped', subject: 'stop', text: 'stop', values: {} }),
+        Promise.resolve({
+          notice,
+          topic: 'deviceStopped',
+          subject: 'stop',
+          text: 'stop',
+          values: {},
+          recordedTime: 'exact',
+        }),
       files: () => Promise.resolve([]),
       record: (results) => Promise.resolve(outcomes.push(...results.map(({ outcome }) => outcome)) > 0),
     },

@@ -56,7 +56,14 @@ async function serveHttp(scene: Scene, route: Route) {
 }
 
 function sending(scene: Scene, transport: Transport, address: string): Client {
-  const letter = { notice: 1, topic: 'deviceStopped', subject: 's', text: 't', values: {} } as const;
+  const letter = {
+    notice: 1,
+    topic: 'deviceStopped',
+    subject: 's',
+    text: 't',
+    values: {},
+    recordedTime: 'exact',
+  } as const;
   const envelope: Envelope = { letter, subscriber: 's-1', details: '01', language: 'en', files: [], address };
   return {
     attempt: async () => {

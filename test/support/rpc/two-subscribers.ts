@@ -126,7 +126,14 @@ export class TwoSubscribers extends AuditedDevice {
     admin.people = () => stateMachine.people();
     admin.notices = (subscriber, count) => stateMachine.notices(subscriber, count);
     admin.notice = (notice, to) =>
-      Promise.resolve({ notice, topic: 'deviceStopped', subject: `to ${to ?? 'all'}`, text: '', values: {} });
+      Promise.resolve({
+        notice,
+        topic: 'deviceStopped',
+        subject: `to ${to ?? 'all'}`,
+        text: '',
+        values: {},
+        recordedTime: 'exact',
+      });
     admin.subscribers = () =>
       stateMachine.devices().map(({ id, subscriber }) => ({
         ...subscriberStateOf(stateMachine.subscribers(), subscriber),

@@ -12,16 +12,24 @@ import { decodeDetails, type SubscriberDetails } from '#state-machine/subscriber
 import { decode, type CborMap } from '#base/cbor.js';
 import { isMap, parse } from '#base/cbor-reader.js';
 import { type RenderedNotice, bareMessageOf, messageOf, policyWords } from '#reporting/notices/index.js';
+import { withTimeCaveat, type RecordedTime } from '#reporting/notices/recorded-time.js';
 import { severalLines } from '#reporting/notices/template.js';
 import { decodeVersion } from '#reporting/practice/version.js';
 import type { CatchUp } from '../catch-up/catch-up.js';
 import type { NodeContext } from '../components.js';
-import { readNoticeRecord, plainValuesOf, valuesOf, type NoticeRecord } from '#reporting/notices/values.js';
+import {
+  instantText,
+  readNoticeRecord,
+  plainValuesOf,
+  valuesOf,
+  type NoticeRecord,
+} from '#reporting/notices/values.js';
 import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import { parseIdentity } from '#evidence/identity.js';
 import { recordAs } from '#state-machine/records/index.js';
 import type { Language } from '#base/language.js';
 import type { ContainedFaults, Job } from '../health/contained-faults.js';
+import { NoticeTimes, type LeafRanges } from './notice-times.js';
 
 const utf8 = new TextDecoder('utf-8');
 
@@ -31,8 +39,7 @@ export interface NoticeRendererDeps {
   readonly cluster: string;
   readonly faults: ContainedFaults;
   readonly stateMachine: Pick<StateMachine, 'device' | 'noticeText'>;
-  /** Null if this node cannot read it now. */
-  readonly leaf: (index: number, done: Done<Uint8Array | null>) => void;
+  readonly ledger: () => LeafRanges;
   /** Null if it was erased, or is not here. */
   readonly body: (hash: Uint8Array, done: Done<DetachedBody | null>) => void;
   /** A document of the register; null if it was erased, or is not here. */
@@ -52,6 +59,7 @@ interface Sources {
   readonly behind: CborMap | null;
   readonly words: string | undefined;
   readonly template: Uint8Array | null;
+  readonly recordedTime: RecordedTime;
 }
 
 const READING_DETAILS: Job = {
@@ -69,9 +77,11 @@ function wordingOf({ leaf, kind, facts }: NoticeRecord): Job {
 
 export class NoticeRenderer {
   readonly #deps: NoticeRendererDeps;
+  readonly #times: NoticeTimes;
 
   constructor(deps: NoticeRendererDeps) {
     this.#deps = deps;
+    this.#times = new NoticeTimes(deps.ledger, deps.faults);
   }
 
   /** Whether a notice that cannot be rendered now may only lack a record or a body that is still being fetched. */
@@ -113,16 +123,18 @@ export class NoticeRenderer {
         }));
         this.#words(hashes, language, (words) => {
           this.#body(hashes?.template ?? null, (template) => {
-            const sources = { notice, behind, words, template };
-            const rendered = hashes && faults.attempt(wording, () => this.#render(sources, to));
-            done(rendered ?? this.#renderBare(sources, language));
+            this.#times.judge(notice, (recordedTime) => {
+              const sources = { notice, behind, words, template, recordedTime };
+              const rendered = hashes && faults.attempt(wording, () => this.#render(sources, to));
+              done(rendered ?? this.#renderBare(sources, language));
+            });
           });
         });
       });
     });
   }
 
-  #render({ notice, behind, words, template }: Sources, to: Addressee | null): RenderedNotice {
+  #render({ notice, behind, words, template, recordedTime }: Sources, to: Addressee | null): RenderedNotice {
     const { cluster, contact, faults, leapTable } = this.#deps;
     const language = to?.language ?? 'en';
     const reader = { language, leapTable: leapTable(), nameOf: (id: string) => this.#nameOf(id) };
@@ -140,19 +152,23 @@ export class NoticeRenderer {
     };
     const own =
       template && faults.attempt(job, () => messageOf(notice.kind, language, utf8.decode(template), values));
+    const { subject, text } = own ?? messageOf(notice.kind, language, null, values);
     return {
       notice: notice.leaf,
       topic: notice.kind,
       values: plainValuesOf(notice, reader.leapTable),
-      ...(own ?? messageOf(notice.kind, language, null, values)),
+      recordedTime,
+      subject,
+      text: withTimeCaveat(text, instantText(notice.time, reader.leapTable), recordedTime, language),
     };
   }
 
-  #renderBare({ notice, words }: Sources, language: Language): RenderedNotice {
+  #renderBare({ notice, words, recordedTime }: Sources, language: Language): RenderedNotice {
     const { cluster, contact, faults, leapTable } = this.#deps;
     const values = faults.attempt(wordingOf(notice), () => plainValuesOf(notice, leapTable())) ?? {};
     const shown = {
       ...values,
+      recordedTime: recordedTime === 'exact' ? undefined : recordedTime,
       words,
       service: cluster,
       contact,
@@ -161,6 +177,7 @@ export class NoticeRenderer {
       notice: notice.leaf,
       topic: notice.kind,
       values,
+      recordedTime,
       ...bareMessageOf(notice.kind, language, shown),
     };
   }
@@ -190,9 +207,10 @@ export class NoticeRenderer {
     return device === undefined ? undefined : parseIdentity(device.identity).name;
   }
 
+  /** Null if this node cannot read it now. */
   #record(leaf: number, done: Done<CborMap | null>): void {
-    this.#deps.leaf(leaf, (bytes) => {
-      const record = bytes === null ? null : parse(() => decode(bytes));
+    this.#deps.ledger().leaves(leaf, 1, (_error, [bytes] = []) => {
+      const record = bytes === undefined ? null : parse(() => decode(bytes));
       done(record?.ok === true && isMap(record.value) ? record.value : null);
     });
   }
@@ -212,7 +230,7 @@ export const createNoticeRenderer = ({ env, options, faults, components }: NodeC
       device: (id) => components().stateMachine.device(id),
       noticeText: (...which) => components().stateMachine.noticeText(...which),
     },
-    leaf: (index, done) => components().ledger.leaf(index, (_error, bytes) => done(bytes ?? null)),
+    ledger: () => components().ledger,
     body: (hash, done) => env.storage.ledger.readBody(hash, (_error, body) => done(body ?? null)),
     document: (hash, done) => {
       if (env.documents === undefined) done(null);

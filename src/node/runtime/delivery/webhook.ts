@@ -45,7 +45,7 @@ export class WebhookTransport implements Transport {
 
   async send({ letter, subscriber, address }: Envelope): Promise<DeliveryAttempt> {
     const { cluster, node, sign, now, roots, variables, timeoutMs = TIMEOUT_MS } = this.#options;
-    const { notice, topic, subject, text, values } = letter;
+    const { notice, topic, subject, text, values, recordedTime } = letter;
     const body = bytesOf(
       JSON.stringify({
         cluster,
@@ -55,6 +55,7 @@ export class WebhookTransport implements Transport {
         subject,
         text,
         values,
+        recordedTime,
         to: address,
         node,
         sent: now(),

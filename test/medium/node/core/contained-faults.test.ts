@@ -263,7 +263,14 @@ test('a throw while a report is attached gives a finding and no files', async (t
   const attachments = new ReportAttachments(stage.core, 'TAA', planted);
   t.teardown(() => attachments.close());
   stage.core.ledger.leaf = planted;
-  const notice = { notice: 7, topic: 'reportMade', subject: '', text: '', values: {} } as const;
+  const notice = {
+    notice: 7,
+    topic: 'reportMade',
+    subject: '',
+    text: '',
+    values: {},
+    recordedTime: 'exact',
+  } as const;
   t.is(await attachments.filesOf(notice, { name: 'other', language: 'en', contacts: [] }), null);
   t.regex(stage.findings, /attaching a report failed \(TypeError: planted\)\. Notice 7 /);
 });

@@ -13,6 +13,7 @@ import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
 import { closing, drillOrders } from '../../../support/reporting/reports/concern-stories.js';
 import { LastHours, minute } from '../../../support/reporting/reports/last-hours.js';
 import { faultsInto } from '../../../support/node/core/contained-faults.js';
+import { leafRangesOf } from '../../../support/node/core/leaf-ranges.js';
 
 /** The notices of the log from this leaf on. @param documents by hexadecimal hash */
 function noticesOf(
@@ -26,7 +27,7 @@ function noticesOf(
     cluster: 'taa.example',
     faults: faultsInto(faults),
     stateMachine: cluster.stateMachine,
-    leaf: (index, done) => done(cluster.leaves[index] ?? null),
+    ledger: () => leafRangesOf(cluster.leaves),
     body: (_hash, done) => done(null),
     document: (hash, done) => done(documents.get(hexOf(hash)) ?? null),
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),

@@ -22,6 +22,7 @@ import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { Month } from '#base/time/month.js';
 import { encodePastAudits } from '#platform/wire/past-audits.js';
 import { faultsInto } from '../../node/core/contained-faults.js';
+import { leafRangesOf } from '../../node/core/leaf-ranges.js';
 import { S, type Cluster } from '../cluster.js';
 
 /** A starting node also lists what expires. */
@@ -47,7 +48,7 @@ export function wordNotices(cluster: Cluster, from: number): readonly string[] {
     cluster: cluster.genesis.clusterId,
     faults: faultsInto(faults),
     stateMachine: cluster.stateMachine,
-    leaf: (index, done) => done(cluster.leaves[index] ?? null),
+    ledger: () => leafRangesOf(cluster.leaves),
     body: (hash, done) => done(bodies.get(hexOf(hash)) ?? null),
     document: (_hash, done) => done(null),
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),

@@ -19,6 +19,7 @@ const letter = (notice: number): RenderedNotice => ({
   subject: `notice ${notice}`,
   text: 'stopped',
   values: {},
+  recordedTime: 'exact',
 });
 
 /** Subscribers with one contact each, and what a node has on record of them. A name that begins with `hook` has a webhook. */

@@ -57,7 +57,14 @@ async function mailServer(t: ExecutionContext, options?: SmtpServerOptions) {
 }
 
 const envelope: Envelope = {
-  letter: { notice: 42, topic: 'deviceStopped', subject: 'Stopped', text: 'One line\n', values: {} },
+  letter: {
+    notice: 42,
+    topic: 'deviceStopped',
+    subject: 'Stopped',
+    text: 'One line\n',
+    values: {},
+    recordedTime: 'exact',
+  },
   subscriber: 's-1',
   details: '01',
   address: 'ops@yamada.example',

@@ -38,7 +38,14 @@ const send = (
     roots: rootsOf(ca),
     variables,
   }).send({
-    letter: { notice: 42, topic: 'deviceStopped', subject: '停止', text: '"a"\n', values: { device: 'd-1' } },
+    letter: {
+      notice: 42,
+      topic: 'deviceStopped',
+      subject: '停止',
+      text: '"a"\n',
+      values: { device: 'd-1' },
+      recordedTime: 'notBefore',
+    },
     subscriber: 's-1',
     details: '01',
     address,
@@ -61,6 +68,7 @@ test('a request says what happened, and anybody who has the log key of the node 
     subject: '停止',
     text: '"a"\n',
     values: { device: 'd-1' },
+    recordedTime: 'notBefore',
     to: address,
     node: 'tokyo1',
     sent: '2026-12-23T20:00:00.000000000Z',

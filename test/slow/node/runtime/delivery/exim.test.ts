@@ -33,6 +33,7 @@ import { readMail } from '../../../../support/node/runtime/read-mail.js';
       subject: '停止',
       text: '.\n停止しました\n',
       values: {},
+      recordedTime: 'exact',
     } as const;
     const envelope = { letter, subscriber: 's-1', details: '01', language: 'ja', files: [] } as const;
     await new SmtpClient(config, {}).tryEnvelope('ops@yamada.example');
