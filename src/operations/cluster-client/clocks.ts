@@ -1,5 +1,7 @@
 /** What the nodes answer about their clocks and their lists of leap seconds. */
 
+import { beginningOf, monthAt } from '#base/time/month.js';
+import { NS_PER_S } from '#base/time/types.js';
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { LeapStatus__Output } from '#platform/wire/gen/taa/v1/LeapStatus.js';
 import type { ClusterAccess } from './connection.js';
@@ -35,6 +37,20 @@ export function boundOf({ now }: Pick<GetClockResponse__Output, 'now'>): bigint 
 /** Whether the clock serves no time, and will not return by itself. A node does not tell this to a subscriber. */
 export const waitsForPerson = (clock: GetClockResponse__Output): boolean =>
   !servesTime(clock) && clock.toSynchronisationNs === '-1';
+
+/** A clock uses no samples for 5 s on each side of a leap second, and then needs a moment for the next one. */
+const AFTER_LEAP_S = 7n;
+const LONGEST_LEAP_HOLDOVER = 15n * NS_PER_S;
+
+/** Whether a leap second, and no fault, explains that the clock lacks fresh samples. Only a clock that polls very often gets that far. */
+export function isInLeapHoldover(clock: GetClockResponse__Output): boolean {
+  const { state, now, leap, holdoverAgeNs, referenceJumpNs } = clock;
+  if (state !== 'CLOCK_STATE_HOLDOVER' || now === null || referenceJumpNs !== '0') return false;
+  if (BigInt(holdoverAgeNs) > LONGEST_LEAP_HOLDOVER) return false;
+  // A node does not say that a leap second has just passed, but leap seconds only end a month.
+  const posixS = BigInt(now.bestTaiNs) / NS_PER_S - BigInt(now.taiMinusUtcS);
+  return leap === 'LEAP_STATE_IN_PROGRESS' || posixS - beginningOf(monthAt(posixS)) < AFTER_LEAP_S;
+}
 
 /** The error bounds of the clocks that answer and know the time. */
 export async function fetchClockBounds(connected: ClusterAccess): Promise<readonly bigint[]> {

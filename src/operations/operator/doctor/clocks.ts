@@ -2,7 +2,7 @@
 
 import { isLoopback } from '#base/loopback.js';
 import { enumLabel } from '../../cluster-client/answers.js';
-import { boundOf } from '../../cluster-client/clocks.js';
+import { boundOf, isInLeapHoldover } from '../../cluster-client/clocks.js';
 import type { Bilingual } from '#base/language.js';
 import { formatNs, formatRoughly } from '#base/time/duration-text.js';
 import { noticedErrors } from '#base/time/monitor-votes.js';
@@ -71,8 +71,9 @@ export function clockFindings(
   clock: GetClockResponse__Output,
 ): readonly DoctorFinding[] {
   const kind = nodes.find((member) => member.node === node)?.kind;
+  const isAtLeap = isInLeapHoldover(clock);
   return [
-    ...(kind === 'witness' ? [] : stateFindings(node, kind, clock)),
+    ...(kind === 'witness' || isAtLeap ? [] : stateFindings(node, kind, clock)),
     ...clock.clockPeers
       .filter(({ verdict }) => verdict === 'disagree')
       .map(({ name }) =>
@@ -81,7 +82,7 @@ export function clockFindings(
           ja: `${name} の時計と一致しません`,
         }),
       ),
-    ...clock.sources.flatMap((source) => sourceFindings(node, source)),
+    ...(isAtLeap ? [] : clock.sources.flatMap((source) => sourceFindings(node, source))),
     ...(kind === 'witness' ? [] : standardFindings(node, clock)),
     ...(kind === 'witness' ? [] : [monitorsNote(node, clock)]),
   ];

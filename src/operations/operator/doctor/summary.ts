@@ -6,6 +6,7 @@
 import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import type { ServiceVerdict } from '#reporting/diagnosis/verdicts.js';
+import { isInLeapHoldover } from '../../cluster-client/clocks.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { hasLapsed, tallyOf, troublesOf, type DeviceTrouble } from '../../cluster-client/device-troubles.js';
 import { noAuditingClock, servesTime, surveyOf, type Survey } from '../../cluster-client/survey.js';
@@ -56,7 +57,7 @@ export function leaderOf({ best, seen }: Survey): string | null {
 const outages: readonly ServiceVerdict[] = ['minority', 'noMajority', 'closed', 'noTime', 'impaired'];
 
 /** These verdicts do not say that the service runs. */
-const stoppages: readonly ServiceVerdict[] = [...outages, 'noAnswer', 'interrupted', 'notServed'];
+export const stoppages: readonly ServiceVerdict[] = [...outages, 'noAnswer', 'interrupted', 'notServed'];
 
 /** The problem that each of these verdicts states. The nodes usually report it, or a more exact one, but may do so a moment later. */
 const outageFindings = {
@@ -159,7 +160,13 @@ function verdictOf(
     ['notServed', has(findings, 'SERVICE_LOST')],
     ['impaired', survey.isImpaired],
     ['partlySeen', seesMinority(survey)],
-    ['holdover', noAuditingClock(survey, ({ state }) => state === 'CLOCK_STATE_SYNCHRONISED')],
+    [
+      'holdover',
+      noAuditingClock(
+        survey,
+        (clock) => clock.state === 'CLOCK_STATE_SYNCHRONISED' || isInLeapHoldover(clock),
+      ),
+    ],
     ['fragile', has(findings, 'criticalSites')],
     ['attention', stateOf(findings) === 'problem'],
     ['tsas', troubles.length > 0],
