@@ -32,7 +32,8 @@ const describeJump = (byNs: bigint, isServing: boolean): string =>
   (isServing
     ? 'keeps its earlier time, with a bound that covers both times, and stops when that bound reaches taaStop; '
     : 'serves no time; ') +
-  'the wait ends by itself when the reference comes back. See taactl clock sources. If another clock shows that the reference is right, run taactl clock release';
+  'a person must find out which time is right. See taactl clock sources. If the reference is wrong, the clock resumes once the reference is repaired. ' +
+  'If another clock shows that the reference is right, run taactl clock release';
 
 const describeSilence = (monitor: string, port: number | undefined): string =>
   `the monitor ${monitor} has given no time for an hour, and so does not check the reference; taactl clock sources says why` +
