@@ -16,8 +16,10 @@ import { mayOrder, orderNames } from '#state-machine/orders/index.js';
 import { readAssets, type Asset } from './assets.js';
 import { isOwnOrigin, isAuthorisedRequest, securityHeaders } from './origin-check.js';
 import { jsonHandler, Refusal, type ConsolePage, type Handler } from './route.js';
+import { outageHandler } from './routes/outage.js';
+import { OrderTracker } from './order-tracker.js';
 import { signIfConfirmed, type Terminal } from './signing.js';
-import { session, type Failure, type FailureKind } from './view/api.js';
+import { followOrder, session, type Failure, type FailureKind } from './view/api.js';
 import { statusCodes } from '#platform/wire/reasons.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
@@ -78,9 +80,10 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   // The host as a browser writes it, which omits port 80.
   const { host } = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   const token = randomBytes(32).toString('base64url');
-  const handlers = handlersOf(options);
+  const orders = new OrderTracker();
+  const handlers = handlersOf(options, orders);
   const visited = new Promise<void>((onVisit) => {
-    const context = { ...options, host, token, assets, handlers, onVisit };
+    const context = { ...options, host, token, assets, handlers, orders, onVisit };
     server.on('request', (request, response) => void respond(context, request, response));
   });
   return {
@@ -95,7 +98,10 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
 }
 
 /** The request handlers, keyed by URL path. */
-function handlersOf({ pages, connected }: ConsoleOptions): ReadonlyMap<string, Handler> {
+function handlersOf(
+  { pages, connected }: ConsoleOptions,
+  orders: OrderTracker,
+): ReadonlyMap<string, Handler> {
   const { role, name, clusterId } = connected.credentials.identity;
   const shown = pages.filter(({ isFor }) => isFor?.(role) ?? true);
   const ofSession = jsonHandler(session, () => ({
@@ -105,7 +111,10 @@ function handlersOf({ pages, connected }: ConsoleOptions): ReadonlyMap<string, H
     mayOrder: orderNames.filter((order) => mayOrder(role, order)),
     pages: shown.map(({ routes: _routes, isFor: _isFor, ...entry }) => entry),
   }));
-  const all = [ofSession, ...shown.flatMap(({ routes }) => routes)];
+  const ofOrder = jsonHandler(followOrder, (asked, { connection }) =>
+    orders.follow(connection, asked.text('id')),
+  );
+  const all = [ofSession, outageHandler, ofOrder, ...shown.flatMap(({ routes }) => routes)];
   return new Map(all.map((handler) => [`/api/${handler.name}`, handler]));
 }
 
@@ -114,6 +123,7 @@ interface ServerContext extends ConsoleOptions {
   readonly token: string;
   readonly assets: ReadonlyMap<string, Asset>;
   readonly handlers: ReadonlyMap<string, Handler>;
+  readonly orders: OrderTracker;
   readonly onVisit: () => void;
 }
 
@@ -151,8 +161,8 @@ async function replyTo(
   // Tells the page if a node could not prove that its answer is current.
   const mark = (): object | null => connection.possiblyOld && { possiblyOld: connection.possiblyOld };
   try {
-    const answer = await handler.handle(await fieldsOf(request), connected, (proposal) =>
-      signIfConfirmed(connected, context.terminal, proposal, gone),
+    const answer = await handler.handle(await fieldsOf(request), connected, async (proposal) =>
+      context.orders.submit(connection, await signIfConfirmed(connected, context.terminal, proposal, gone)),
     );
     return [200, json({ answer: answer ?? null, ...mark() })];
   } catch (error) {

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { makeDirectorySync } from '#platform/files/new-file.js';
 import {
   prepareOrder,
+  signOrder,
   submitSigned,
   type CommittedOrder,
   type Details,
@@ -336,7 +337,8 @@ export class LabCluster {
    */
   async order(order: Order, details: Details | null = null): Promise<CommittedOrder> {
     const prepared = await this.retry(() => prepareOrder(this.#connection, order));
-    return this.retry(() => submitSigned(this.#connection, this.files.administrator, prepared, details));
+    const signed = await signOrder(this.#connection, this.files.administrator, prepared, details);
+    return this.retry(() => submitSigned(this.#connection, signed));
   }
 
   /** Issues a TLS certificate for a new TSA, and registers the TSA as the administrator. */

@@ -5,6 +5,7 @@ const at = (selector: string) => document.querySelector(selector) as HTMLElement
 export const elements = {
   header: at('header'),
   main: at('main'),
+  outage: at('#outage'),
   trouble: at('#trouble'),
   possiblyOld: at('#possibly-old'),
   page: at('#page'),

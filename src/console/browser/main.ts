@@ -9,10 +9,12 @@ import type { Visit } from '../view/visit.js';
 import { callApi, takeToken } from './api-client.js';
 import { pausing } from './live.js';
 import { elements } from './elements.js';
+import { OutageWatch } from './outage-watch.js';
 import { render } from './render.js';
 import { createVisit, goTo } from './visit.js';
 
 const systemIsDark = matchMedia('(prefers-color-scheme: dark)');
+const outageWatch = new OutageWatch();
 let session: Session | null = null;
 let visiting = new AbortController();
 
@@ -89,6 +91,7 @@ async function navigate(): Promise<void> {
     drawFrame();
     const { entry, params } = currentRoute();
     if (entry === undefined) return;
+    outageWatch.showOn(entry.id, language());
     const { open } = (await import(`/${entry.module}`).catch(async (error: unknown) => {
       // This call distinguishes a closed console from a broken page.
       await callApi(sessionRoute, {});

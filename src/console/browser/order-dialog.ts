@@ -1,14 +1,18 @@
 /** The dialog for giving an order. It only proposes the order, which must be confirmed in the terminal. */
 
-import { failureOf, MAX_REASON_BYTES } from '../view/api.js';
+import { failureOf, followOrder, MAX_REASON_BYTES, type OrderResult } from '../view/api.js';
 import { h, type Child } from '../view/html.js';
 import type { Language } from '../view/language.js';
 import { banner, button, field, note } from '../view/components.js';
+import { resultView } from '../view/order-result.js';
 import { shellMessages } from '../view/shell-messages.js';
 import { failureBanner } from '../view/shell.js';
 import type { OrderDialog } from '../view/visit.js';
+import { callApi } from './api-client.js';
 import { elements } from './elements.js';
 import { render } from './render.js';
+
+const FOLLOW_EVERY_MS = 2_000;
 
 /** Resolves when the dialog is closed. */
 export function showOrder(order: OrderDialog, language: Language): Promise<void> {
@@ -49,22 +53,33 @@ export function showOrder(order: OrderDialog, language: Language): Promise<void>
       return;
     }
     show([banner('quiet', say.confirm, h('p', {}, say.confirmHow)), note(say.withdrawn)], close(say.cancel));
+    let result: OrderResult;
     try {
-      const { leaf, missing } = await order.send(reason);
-      show(
-        missing === 0
-          ? banner('good', say.done(leaf))
-          : banner('warn', say.waits(leaf, missing), order.whileWaiting ?? null),
-        close(say.close),
-      );
+      result = await order.send(reason);
     } catch (error) {
       const failure = failureOf(error);
-      // Orders are never retried automatically, so the banner must not promise a retry.
+      // An order that has failed is never retried automatically, so the banner must not promise a retry.
       const kind = failure.kind === 'unreachable' ? 'failed' : failure.kind;
       const why = failureBanner({ ...failure, kind }, language);
-      // An order that may have taken effect is not offered again.
-      if (failure.kind === 'failed' && failure.code !== 'OUTCOME_UNKNOWN') ask(reason, why);
-      else show(why, close(say.close));
+      if (failure.kind === 'failed') ask(reason, why);
+      else show([why, failure.kind === 'closed' && note(say.withdrawn)], close(say.close));
+      return;
+    }
+    await follow(result);
+  };
+  const follow = async (result: OrderResult): Promise<void> => {
+    show(resultView(result, order.whileWaiting ?? null, language), close(say.close));
+    if (!('id' in result) || result.id === null) return;
+    await new Promise((resolve) => setTimeout(resolve, FOLLOW_EVERY_MS));
+    if (!isOpen) return;
+    try {
+      void follow(await callApi(followOrder, { id: result.id }));
+    } catch (error) {
+      const failure = failureOf(error);
+      const why = failureBanner(failure, language);
+      // Only the cluster's refusal decides the order. After any other failure, such as the end of the console, it stays undecided.
+      const isRefused = failure.code === 'COMMAND_REFUSED';
+      show(isRefused ? why : [banner('warn', say.unknown.title), why], close(say.close));
     }
   };
   ask('', null);

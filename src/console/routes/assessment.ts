@@ -12,7 +12,7 @@ import type { DoctorFinding } from '#operations/operator/doctor/finding.js';
 import { groupCauses } from '#operations/operator/doctor/groups.js';
 import { leaderOf, summarise, type Summary } from '#operations/operator/doctor/summary.js';
 import { MOST_NAMED } from '#operations/operator/doctor/tsa-names.js';
-import { linkStateOf } from '#operations/operator/doctor/findings.js';
+import { linkStateOf, type Observations } from '#operations/operator/doctor/findings.js';
 import type { FindingGroup } from '#reporting/diagnosis/finding-group.js';
 import type { ClockLimits } from '../view/clock-state.js';
 import type { Matter } from '../view/matters.js';
@@ -28,9 +28,9 @@ import type {
   Overview,
   Verdict,
 } from '../view/overview/api.js';
-import { clockNowOf, clockOutageOf } from './clock-state.js';
+import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
-import { nodeNames, type SurveyedNode, type Survey } from '#operations/cluster-client/survey.js';
+import { nodeNames, servesTime, type SurveyedNode, type Survey } from '#operations/cluster-client/survey.js';
 import type { DoubtWarning } from '#platform/wire/facts/findings.js';
 
 /** The facts that only TAA staff can see. */
@@ -105,8 +105,10 @@ export function assess(
     notes: groups('note'),
     now: survey.isTimeKnown ? label(now) : null,
     laboratory: best.laboratory,
+    isAtLeapSecond: survey.seen.some(
+      ({ clock }) => servesTime(clock) && clock.leap === 'LEAP_STATE_IN_PROGRESS',
+    ),
     verdict: summary === null ? ownVerdictOf(concerns, own) : verdictOf(summary, concerns),
-    clockOutage: summary === null || summary.verdict === 'closed' ? null : clockOutageOf(survey),
     isIdle: summary?.isIdle ?? false,
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: staff?.limits ?? null,
@@ -152,14 +154,14 @@ function linksOf(members: readonly Member[], seen: readonly SurveyedNode[]): rea
   );
 }
 
-const summaryOf = (
-  { seen, silent }: Survey,
-  devices: readonly Device[],
-  staff: StaffOverviewFacts,
-): Summary =>
+export const observationsOf = ({ seen, silent }: Survey): Pick<Observations, 'statuses' | 'clocks'> => ({
+  statuses: [...seen.map(({ node, status }) => ({ node, value: status })), ...silent],
+  clocks: seen.map(({ node, clock }) => ({ node, value: clock })),
+});
+
+const summaryOf = (survey: Survey, devices: readonly Device[], staff: StaffOverviewFacts): Summary =>
   summarise({
-    statuses: [...seen.map(({ node, status }) => ({ node, value: status })), ...silent],
-    clocks: seen.map(({ node, clock }) => ({ node, value: clock })),
+    ...observationsOf(survey),
     devices,
     expiry: staff.expiries,
     interruptions: staff.interruptions,

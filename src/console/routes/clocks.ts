@@ -4,7 +4,7 @@ import { sourceName } from '#evidence/messages/certificate.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
 import { clockHistory, clocks, type NodeClock, type ClockSourceView } from '../view/clocks/api.js';
 import { readClockHistory } from './clock-history.js';
-import { clockNowOf, clockOutageOf, limitsOf } from './clock-state.js';
+import { clockNowOf, limitsOf } from './clock-state.js';
 import { survey, type Clock } from '#operations/cluster-client/survey.js';
 
 export const clocksPage: ConsolePage = {
@@ -13,17 +13,14 @@ export const clocksPage: ConsolePage = {
   module: 'view/clocks/page.js',
   routes: [
     jsonHandler(clocks, async (_query, { connection }) => {
-      const found = await survey(connection);
-      const { seen, silent } = found;
+      const { seen, silent } = await survey(connection);
       const nodes = [
         ...seen.map(({ node, clock }) => ({ name: node, clock: clockOf(clock, connection.isOfSubscriber) })),
         ...silent.map(({ node }) => ({ name: node, clock: null })),
       ];
-      const outage = clockOutageOf(found);
       return {
         nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)),
         limits: await limitsOf(connection),
-        outage: outage !== null && connection.isOfSubscriber ? ('ofTaa' as const) : outage,
       };
     }),
     jsonHandler(clockHistory, (query, { connection }) => readClockHistory(query, connection)),

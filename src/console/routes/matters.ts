@@ -2,9 +2,11 @@
 
 import { viewRecord, type RecordView } from '#operations/auditor/record-view.js';
 import { NO_STANDING_TIMES, type StandingTimes } from '#operations/operator/standing-times.js';
-import { causeCodeOf, concernTitle } from '#state-machine/concerns/titles.js';
+import { causeCodeOf, concernTitle, DEVICE_STOP } from '#state-machine/concerns/titles.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { fromHistory, LogReader } from '#operations/cluster-client/log-reader.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { recordAs } from '#state-machine/records/index.js';
 import { EVERYBODY } from '#state-machine/register/entry.js';
 import { endOfPeriod, type Doubt } from '#evidence/doubts/doubt.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
@@ -51,12 +53,31 @@ export function mattersOfConcerns(
 ): readonly Matter[] {
   const matters = new Map<string, Matter>();
   for (const concern of concerns) {
-    const { devices, ...rest } = matterOfConcern(concern, names, now, standing);
+    const { devices, ...rest } = matterOfConcern(withStoppedDevice(concern, concerns), names, now, standing);
     const key = JSON.stringify(rest);
     matters.set(key, { ...rest, devices: [...(matters.get(key)?.devices ?? []), ...devices] });
   }
   return [...matters.values()];
 }
+
+/** An incident of the cause `emergencyStop` is opened right after its stop, which is either that of one TSA or that of the service. */
+function withStoppedDevice(concern: Concern__Output, all: readonly Concern__Output[]): Concern__Output {
+  if (concern.kind !== 'incident' || concern.cause !== 'emergencyStop') return concern;
+  const stop = all
+    .filter(({ kind }) => kind === 'stop' || kind === 'emergency')
+    .filter(({ reportedTaiNs }) => reportedTaiNs === concern.reportedTaiNs)
+    .filter(({ leafIndex }) => Number(leafIndex) < Number(concern.leafIndex))
+    .toSorted((a, b) => Number(a.leafIndex) - Number(b.leafIndex))
+    .at(-1);
+  return stop?.kind === 'stop' ? { ...concern, cause: DEVICE_STOP, device: stop.device } : concern;
+}
+
+/** By the cause of a doubt. */
+const signedByStolenKey: Readonly<Record<string, Matter['stolenKeySigns']>> = {
+  unitKey: 'tokens',
+  deviceKey: 'audits',
+  nodeKey: 'audits',
+};
 
 const deviceStateByKind: Readonly<Partial<Record<string, AlertState>>> = {
   stop: 'stopped',
@@ -82,6 +103,7 @@ function matterOfConcern(
     ...periodOf(since, BigInt(concern.untilTaiNs), since > now ? NO_STANDING_TIMES : standing),
     status: open ? 'open' : withdrawn ? 'withdrawn' : since > now ? 'planned' : 'ended',
     deviceState: deviceStateByKind[kind],
+    stolenKeySigns: kind === 'doubt' ? signedByStolenKey[cause] : undefined,
   };
 }
 
@@ -98,6 +120,7 @@ export const matterOfDoubt = (
   since: labelOrNull(since),
   until: labelOrNull(endOfPeriod({ since, until })),
   status: 'open',
+  stolenKeySigns: signedByStolenKey[cause],
 });
 
 export interface OpenIncident {
@@ -119,8 +142,9 @@ export async function matterOfIncident(
   standing = NO_STANDING_TIMES,
 ): Promise<Matter> {
   const { number, opened, title, since, sites, subscribers } = incident;
-  const { cause, device, reason } = await originOf(connection, opened);
-  const general = titleOf('incident', cause);
+  const { cause, device, reason, stop } = await originOf(connection, opened);
+  const general = titleOf('incident', stop === null ? cause : DEVICE_STOP);
+  const released = stop === null ? null : await findReleaseTime(connection, device, stop);
   return {
     title: title === '' ? general : { en: `${general.en}: ${title}`, ja: `${general.ja}：${title}` },
     number,
@@ -129,14 +153,31 @@ export async function matterOfIncident(
     reason,
     ...periodOf(since ?? 0n, 0n, standing),
     status: 'open',
+    release: released === null ? undefined : { at: label(released), isStanding: standing.has(released) },
   };
+}
+
+/** Null while the stop at that leaf is in force, or if the node cannot search its log yet. */
+async function findReleaseTime(connection: Connection, device: string, stop: number): Promise<bigint | null> {
+  const log = new LogReader(connection);
+  const filter = { type: 'stopRelease', device };
+  const end = await log.size();
+  const found = await fromHistory(() => log.find({ filter, start: stop, end, limit: 1, newest: false }));
+  const [first] = found ?? [];
+  return first === undefined ? null : (recordAs('stopRelease', recordOf(first.leaf))?.time ?? null);
 }
 
 /** The code of the cause for which an incident was opened automatically; empty if a person opened it. */
 export const causeOfIncident = async (connection: Connection, opened: number): Promise<string> =>
   (await originOf(connection, opened)).cause;
 
-type Origin = Readonly<Record<'cause' | 'device' | 'reason', string>>;
+interface Origin {
+  readonly cause: string;
+  readonly device: string;
+  readonly reason: string;
+  /** The leaf of the stop of one TSA that opened the incident; null for any other incident. */
+  readonly stop: number | null;
+}
 
 /** A cache, because records never change and pages poll every few seconds. */
 const origins = new WeakMap<Connection, Map<number, Origin>>();
@@ -163,6 +204,7 @@ async function readOrigin(log: LogReader, leaf: number): Promise<Origin> {
   return {
     cause: text(opening, 'cause'),
     device: text(behind, 'device'),
+    stop: text(behind, 'type') === 'stopOrder' ? Number(opening?.['because']) : null,
     // Only signed records have a reason that a person wrote; that of a clock record is a code.
     reason: text(behind, 'signer') === '' ? '' : text(behind, 'reason'),
   };

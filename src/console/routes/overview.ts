@@ -47,9 +47,7 @@ export const overviewPage: ConsolePage = {
   title: { en: 'Overview', ja: '概要' },
   module: 'view/overview/page.js',
   routes: [
-    jsonHandler(overview, async (_query, access) => {
-      // The warning about old data stands above every other page. Here it follows the verdict, which names the outage behind it.
-      const connection = access.connection.forTask();
+    jsonHandler(overview, async (_query, { connection }) => {
       const found = await survey(connection);
       const clients = await listClients(connection, found);
       const devices = await devicesOf(connection, clients, found);
@@ -59,7 +57,7 @@ export const overviewPage: ConsolePage = {
             isWithoutService: (await checkService(connection, found, clients)).isWithoutService,
           }
         : await readStaffFacts(connection, deviceNames(clients), found.now, Number(found.best.logSize));
-      return { ...assess(found, devices, known), possiblyOld: connection.possiblyOld };
+      return assess(found, devices, known);
     }),
   ],
 };

@@ -12,6 +12,7 @@ import {
   formats,
   listNotices,
   listReports,
+  reportDay,
   reportFile,
   type Notice,
   type Report,
@@ -111,6 +112,10 @@ export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
   style: 'browser/records.css',
   routes: [
     jsonHandler(listReports, (_asked, connected) => reportsFor(connected)),
+    jsonHandler(reportDay, async (_asked, { connection }) => {
+      const { value } = await connection.call(connection.isOfSubscriber ? 'ListReports' : 'GetPolicy', {});
+      return value.reportDay || null;
+    }),
     jsonHandler(listNotices, (asked, connected) =>
       noticesFor(connected, asked.text('subscriber'), asked.text('language')),
     ),

@@ -34,9 +34,8 @@ export const tsasPage = (
       const found = await survey(connection);
       const clients = await listClients(connection, found);
       const checked = await checkService(connection, found, clients);
-      const { isWithoutService } = checked;
       const devices = await devicesOf(connection, clients, checked);
-      return devices.map((device) => ({ ...device, isWithoutService, laboratory: found.best.laboratory }));
+      return devices.map((device) => ({ ...device, laboratory: found.best.laboratory }));
     }),
     jsonHandler(api.device, (query, { connection }) => detailsOf(connection, query.text('device'))),
     jsonHandler(api.deviceHistory, (query, { connection }) => readDeviceHistory(query, connection)),

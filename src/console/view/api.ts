@@ -25,14 +25,20 @@ export const fileRoute = <Asked extends FlatJson>(name: string): Route<Asked, En
 /** The longest reason of an order, in UTF-8. */
 export const MAX_REASON_BYTES = 256;
 
-export interface OrderResult {
-  /** The leaf of the order's record. */
-  readonly leaf: number;
-  /** The number of signatures still needed; 0 if the order took effect. */
-  readonly missing: number;
-}
+export type OrderResult =
+  /** `leaf` is the order's record. `missing` is the number of signatures still needed; 0 if the order took effect. */
+  | { readonly outcome: 'committed'; readonly leaf: number; readonly missing: number }
+  /** The order was found in the log, but the cluster no longer says what became of it. */
+  | { readonly outcome: 'recorded'; readonly leaf: number }
+  /** The order may still take effect. `followOrder` takes the `id`. */
+  | { readonly outcome: 'unknown'; readonly id: string }
+  /** The order is not in the log, and no node accepts it any more. `id` is null unless a site may still report that it carried the order out. */
+  | { readonly outcome: 'expired'; readonly id: string | null };
 
 export const orderRoute = <Asked extends FlatJson>(name: string): Route<Asked, OrderResult> => ({ name });
+
+/** What has become of an order that was signed earlier. Nothing is signed again. */
+export const followOrder = orderRoute<{ readonly id: string }>('order/follow');
 
 /** `closed` means that the console is no longer running; `stranger` means that it rejected the token. */
 export type FailureKind = 'unreachable' | 'unpublished' | 'denied' | 'failed' | 'closed' | 'stranger';

@@ -4,7 +4,7 @@ import type { AlertState } from '../../operations/cluster-client/device-troubles
 import { recordedTime } from './format.js';
 import { h, untrustedText, type Child, type Tag } from './html.js';
 import { bilingual, type Bilingual, type Language } from './language.js';
-import { badge, link, type Tone } from './components.js';
+import { badge, code, link, type Tone } from './components.js';
 
 /** Nothing here depends on the kind, so a kind that is added to src/state-machine/concerns appears by itself. */
 export interface Matter {
@@ -25,6 +25,10 @@ export interface Matter {
   readonly status: 'open' | 'planned' | 'ended' | 'withdrawn';
   /** The state in which it keeps its devices while it is open, such as `stopped` for a stop order. */
   readonly deviceState?: AlertState | undefined;
+  /** For a doubt after a theft: what the stolen key signs. */
+  readonly stolenKeySigns?: 'tokens' | 'audits' | undefined;
+  /** For the incident of a TSA's stop, once that stop has been lifted. The incident stays open until somebody closes it. */
+  readonly release?: { readonly at: string; readonly isStanding: boolean } | undefined;
 }
 
 const messages = bilingual({
@@ -37,6 +41,13 @@ const messages = bilingual({
     standing: ' (the TAA may have had no time)',
     unknown: 'an unknown time',
     reason: 'Reason: ',
+    released: (when: Child): Child => ['Released ', when],
+    afterTheft: {
+      tokens:
+        'Tokens of the stolen key that are on record keep their answer, and so do the tokens of other keys. Every other token of the stolen key is in doubt, whatever its date.',
+      audits: 'A token keeps its answer unless that answer rests on an audit certificate of this period.',
+    },
+    checkTokens: (command: Child): Child => [' To learn the answer for each token, run ', command, '.'],
     comma: ', ',
     more: (count: number) => ` and ${count} more`,
     statuses: { planned: 'planned', withdrawn: 'withdrawn' },
@@ -50,6 +61,13 @@ const messages = bilingual({
     standing: '（TAA に時刻がなかった可能性があります）',
     unknown: '開始時期不明',
     reason: '理由：',
+    released: (when) => ['解除：', when],
+    afterTheft: {
+      tokens:
+        '危殆化した鍵のトークンのうち記録済みのものと、ほかの鍵のトークンは、判定が変わりません。危殆化した鍵のそれ以外のトークンには、日時にかかわらず疑義があります。',
+      audits: 'この期間の時刻差証明書を根拠としないトークンは、判定が変わりません。',
+    },
+    checkTokens: (command) => ['トークンごとの判定は ', command, ' で確認できます。'],
     comma: '、',
     more: (count) => ` ほか ${count} 件`,
     statuses: { planned: '予定', withdrawn: '撤回' },
@@ -72,7 +90,7 @@ function matterPeriod({ since, until, standing }: Matter, language: Language): C
 
 /** Whom it concerns, when, and why. */
 export function matterFacts(matter: Matter, language: Language): Child {
-  const { devices, about, reason } = matter;
+  const { devices, about, reason, release } = matter;
   const say = messages[language];
   const names = [
     ...devices.map(({ id, name }) => link(untrustedText(name), 'tsas', { device: id })),
@@ -86,6 +104,18 @@ export function matterFacts(matter: Matter, language: Language): Child {
     ],
     matterPeriod(matter, language),
     reason !== '' && [' · ', say.reason, untrustedText(reason)],
+    release !== undefined && [' · ', say.released(recordedTime(release.at, release.isStanding, language))],
+  ];
+}
+
+/** Which tokens stay good after a theft. Empty for any other matter. */
+export function theftAdvice({ stolenKeySigns }: Matter, language: Language): Child {
+  if (stolenKeySigns === undefined) return null;
+  const say = messages[language];
+  return [
+    h('br'),
+    say.afterTheft[stolenKeySigns],
+    say.checkTokens(code('taactl check FOLDER --csv-file tokens.csv')),
   ];
 }
 

@@ -59,6 +59,19 @@ export const shellMessages = bilingual({
     done: (leaf: number) => `The order is in force, as record ${leaf}.`,
     waits: (leaf: number, missing: number) =>
       `The order is record ${leaf}, and waits for ${missing} more ${missing === 1 ? 'signature' : 'signatures'}.`,
+    recorded: (leaf: number) => `The order has reached the log, as record ${leaf}.`,
+    showRecord: 'Show the record',
+    unknown: {
+      title: 'The outcome is not known yet: the order may still take effect',
+      text: 'The order is signed and sent, but no majority of the nodes has confirmed it. Do not give the order again. This dialog follows the order until it is decided or has expired.',
+      ifClosed: 'Closing this dialog does not withdraw the order. The Log then shows whether it took effect.',
+    },
+    expired: {
+      title: 'The order has expired, and is not in the log',
+      text: 'If the order is still needed, give it again.',
+      lateStop:
+        'A site that is cut off may have carried out the stop, and would record it once it is back. This dialog goes on looking for that record.',
+    },
     saved: (name: string) => `Downloaded ${name}`,
   },
   ja: {
@@ -116,6 +129,19 @@ export const shellMessages = bilingual({
     asOf: (time) => `表示は ${time} 時点のものです。`,
     done: (leaf) => `指示を実行しました（記録番号 ${leaf}）。`,
     waits: (leaf, missing) => `指示を記録しました（記録番号 ${leaf}）。あと ${missing} 名の署名が必要です。`,
+    recorded: (leaf) => `指示はログに記録されています（記録番号 ${leaf}）。`,
+    showRecord: '記録を表示',
+    unknown: {
+      title: '結果はまだ不明です。指示は、これから実行される可能性があります',
+      text: '指示は署名して送信しましたが、過半数のノードの確認が得られていません。同じ指示を出し直さないでください。結果が確定するか期限が切れるまで、この画面で確認を続けます。',
+      ifClosed: 'この画面を閉じても、指示は取り下げられません。実行されたかどうかは「ログ」で確認できます。',
+    },
+    expired: {
+      title: '指示は期限が切れました。ログには記録されていません',
+      text: '必要であれば、指示を出し直してください。',
+      lateStop:
+        '孤立している拠点が停止を実行済みの場合は、その拠点の復帰後に記録されます。この画面で、その記録の確認を続けます。',
+    },
     saved: (name) => `${name} をダウンロードしました`,
   },
 });

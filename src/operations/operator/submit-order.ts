@@ -92,38 +92,54 @@ export async function prepareOrder(connection: Connection, order: Order): Promis
 }
 
 /** @throws RpcError like `submitSigned` */
-export const signAndSubmit = async (
+export async function signAndSubmit(
   connection: Connection,
   person: Person,
   order: Order,
   details: Details | null = null,
-): Promise<CommittedOrder> =>
-  submitSigned(connection, person, await prepareOrder(connection, order), details);
-
-/**
- * Signs and submits. If an endpoint does not answer, the same signed order goes to the next one: its nonce makes it take
- * effect once.
- * @throws RpcError COMMAND_REFUSED with the state machine's reason, OUTCOME_UNKNOWN, UNREACHABLE …
- */
-export async function submitSigned(
-  connection: Connection,
-  person: Person,
-  { order, nonce, statement }: PreparedOrder,
-  details: Details | null,
 ): Promise<CommittedOrder> {
+  const prepared = await prepareOrder(connection, order);
+  return submitSigned(connection, await signOrder(connection, person, prepared, details));
+}
+
+/** An order that can be submitted any number of times, because its nonce makes it take effect once. */
+export interface SignedOrder extends PreparedOrder {
+  readonly signer: string;
+  readonly algorithm: string;
+  readonly signature: Uint8Array;
+  readonly details: Details | null;
+}
+
+export async function signOrder(
+  connection: Connection,
+  { name, signer }: Person,
+  prepared: PreparedOrder,
+  details: Details | null,
+): Promise<SignedOrder> {
   const began = performance.now();
-  const signature = person.signer.signNow(orderToBeSigned(statement));
+  const signature = signer.signNow(orderToBeSigned(prepared.statement));
   // While somebody types a PIN, this process answers no ping, and the node may close the connection. If the order found that out, its
   // outcome would be unknown.
   if (performance.now() - began > KEEPALIVE_TIMEOUT_MS)
     await connection.call('GetStatus', {}).catch(() => undefined);
+  return { ...prepared, signer: name, algorithm: signer.algorithm, signature, details };
+}
+
+/**
+ * If an endpoint does not answer, the same signed order goes to the next one.
+ * @throws RpcError COMMAND_REFUSED with the state machine's reason, OUTCOME_UNKNOWN, UNREACHABLE …
+ */
+export async function submitSigned(
+  connection: Connection,
+  { order, nonce, statement, signer, algorithm, signature, details }: SignedOrder,
+): Promise<CommittedOrder> {
   const { value, node } = await connection
     .call(
       'SubmitCommand',
       {
         statement,
-        signer: person.name,
-        algorithm: person.signer.algorithm,
+        signer,
+        algorithm,
         signature,
         body: details?.bytes ?? new Uint8Array(0),
         bodySalt: details?.salt ?? new Uint8Array(0),

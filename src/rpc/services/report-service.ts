@@ -12,6 +12,7 @@ import type { ReportServiceDefinition } from '#platform/wire/gen/taa/v1/ReportSe
 import { MalformedMessage } from '#platform/wire/malformed.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Period, ReportBackground } from '#reporting/reports/core/background.js';
+import { policyValue } from '#state-machine/policy.js';
 import { CallerScope } from './caller-scope.js';
 import type { ConfirmedReport, LogBackend, NodeBackend } from '../backend.js';
 import type { AuthInterceptor } from '../authorize.js';
@@ -31,6 +32,7 @@ export function reportHandlers(
       const reports = await reportsOf(subscriber, signal);
       return {
         subscriber,
+        reportDay: policyValue(admin.policy(), 'reportDay'),
         reports: reports.map(({ month, number, hash, leaf, node, confirmedBy, confirmedLeaf }) => ({
           month: formatMonth(month),
           number,

@@ -170,11 +170,20 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
 }
 
 /** TAA − UTC(NICT), without addresses and other details that would help an attacker to disturb the clock. */
-const measuredClock = ({ node, site, now, state, sourceName, sources }: ClockMessage): GetClockResponse => ({
+const measuredClock = ({
   node,
   site,
   now,
   state,
+  leap,
+  sourceName,
+  sources,
+}: ClockMessage): GetClockResponse => ({
+  node,
+  site,
+  now,
+  state,
+  leap,
   sourceName,
   sources: sources
     .filter(({ role }) => role === 'reference')

@@ -43,10 +43,16 @@ const proposedCauseTitles = {
 export const causeCodeOf = ({ cause, proposed }: Pick<Doubt, 'cause' | 'proposed'>): string =>
   proposed === true ? `${cause}Proposed` : cause;
 
+/** The cause `emergencyStop` is also recorded for the stop of a single TSA. A reader who knows that shows this cause instead. */
+export const DEVICE_STOP = 'deviceStop';
+
 const causes: Readonly<Record<string, Readonly<Record<string, Translations>>>> = {
   keyCompromised: stolenKeyTitles,
   doubt: { ...doubtCauseTitles, ...proposedCauseTitles },
-  incident: incidentCauses,
+  incident: {
+    ...incidentCauses,
+    [DEVICE_STOP]: { en: 'A TSA was stopped without notice', ja: 'TSA の予告なしの停止' },
+  },
 };
 
 const lookUp = <T>(table: Readonly<Record<string, T>> | undefined, key: string): T | undefined =>

@@ -17,7 +17,7 @@ import { overview } from '#console/view/overview/api.js';
 import { overviewView } from '#console/view/overview/page.js';
 import { openEntries } from '#console/view/register/api.js';
 import { entryTable, redExplanation } from '#console/view/register/page.js';
-import { listNotices, reportFile } from '#console/view/reports/api.js';
+import { listNotices, reportDay, reportFile } from '#console/view/reports/api.js';
 import { deviceHistory } from '#console/view/tsas/api.js';
 import { auditTable } from '#console/view/tsas/device.js';
 import type { Visit } from '#console/view/visit.js';
@@ -177,7 +177,8 @@ for (const version of [6, 7])
         shown.said(),
         /Doubt: the key of a time-stamping unit was reported as stolen.*tsa1 · From 20.* to 20/,
       );
-      t.regex(shown.said('ja'), /疑義（タイムスタンプユニットの鍵の危殆化）/);
+      t.regex(shown.said(), /on record keep their answer, and so do the tokens of other keys.*taactl check/);
+      t.regex(shown.said('ja'), /疑義（タイムスタンプユニットの鍵の危殆化）.*記録済みのもの/);
     },
   );
 
@@ -316,6 +317,7 @@ test.serial(
         subject: 'stopped',
         text: '',
         values: { device: world.device },
+        recordedTime: 'exact',
       });
     for (const role of ['admin', 'subscriber'] as const) {
       const { ask } = await consoleOf(t, world, node, role);
@@ -469,3 +471,47 @@ test.serial('a subscriber is told of a stop once, with its reason and what ends 
   t.notRegex(said(), /One TSA stopped/);
   t.regex(said(), /Ordered to stop.*tsa1.*Reason: inspection.*lifts the stop/s);
 });
+
+test.serial(
+  'the incident of a TSA’s stop names a TSA and not the service, and shows the release',
+  async (t) => {
+    const { world } = audited();
+    world.order({ command: 'stopClient', device: world.device, reason: 'inspection' });
+    const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'admin');
+    const register = async (): Promise<string> =>
+      textOf(entryTable({ language: 'en' } as Visit, '', (await ask(openEntries, {})).entries));
+    t.regex(await register(), /Incident: a TSA was stopped without notice.*tsa1/);
+    t.notRegex(await register(), /Released/);
+    world.wait(60n * S);
+    world.order({ command: 'releaseClient', device: world.device, reason: 'sound' });
+    const released = label(world.cluster.now).slice(0, 19).replace('T', ' ');
+    t.regex(await register(), new RegExp(`Reason: inspection · Released ${released} UTC`));
+  },
+);
+
+test.serial(
+  'a subscriber can tell the incident of its TSA’s stop from that of the whole service',
+  async (t) => {
+    const { world } = audited();
+    world.order({ command: 'stopClient', device: world.device, reason: 'inspection' });
+    const scope = { of: 'all', name: '' } as const;
+    world.order({ command: 'suspendService', scope, from: null, until: null, reason: 'fire' });
+    for (const role of ['subscriber', 'admin'] as const) {
+      const { said } = await overviewOf(t, world, role);
+      t.regex(said(), /Incident: a TSA was stopped without notice \(no\. 1\)tsa1/);
+      t.regex(said(), /Incident: the service was stopped without notice \(no\. 2\)/);
+    }
+  },
+);
+
+for (const role of ['auditor', 'subscriber'] as const)
+  test.serial(`the role ${role} learns the day on which reports are made`, async (t) => {
+    const { world } = audited();
+    const started = await nodeOf(t, world);
+    const { ask } = await consoleOf(t, world, started, role);
+    t.is(await ask(reportDay, {}), 20);
+    const { admin } = started.node.backend;
+    const policy = admin.policy();
+    admin.policy = () => ({ ...policy, reportDay: 5 });
+    t.is(await ask(reportDay, {}), 5);
+  });

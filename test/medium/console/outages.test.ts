@@ -8,6 +8,8 @@ import { clockOutageOf } from '#console/routes/clock-state.js';
 import { clocks } from '#console/view/clocks/api.js';
 import { clocksView } from '#console/view/clocks/page.js';
 import { textOf } from '#console/view/html.js';
+import type { Language } from '#console/view/language.js';
+import { currentOutage, outageBanner } from '#console/view/outage.js';
 import { oneRecord, proofOf } from '#console/view/log/api.js';
 import { overview } from '#console/view/overview/api.js';
 import { overviewView } from '#console/view/overview/page.js';
@@ -118,17 +120,28 @@ function clientListOfSubscriber(
 const listText = (all: readonly tsas.ShownDevice[]): string =>
   textOf(listView(all, { text: '', state: '', page: 0 }, () => 0, 'en'));
 
+/** The text with which every page opens; empty while the service runs. */
+async function openingOf(
+  { ask }: Pick<Awaited<ReturnType<typeof consoleOf>>, 'ask'>,
+  language: Language = 'en',
+  page = 'log',
+): Promise<string> {
+  const outage = await ask(currentOutage, {});
+  return outage === null ? '' : textOf(outageBanner(outage, page, language));
+}
+
 test.serial(
   'after a false reference, staff read first why, and that the clock waits for a person',
   async (t) => {
     const { ask } = await consoleIn(t, 'a false reference', 'auditor');
     const why = 'Cause: the reference has jumped (n1).The clock of n1 waits for a person.';
-    t.true(textOf(overviewView(await ask(overview, {}), 'en')).includes(`vouch for the time.${why}`));
+    t.true((await openingOf({ ask })).endsWith(`vouch for the time.${why}The Overview says what to do.`));
+    t.true((await openingOf({ ask }, 'en', 'overview')).endsWith(why));
+    t.regex(await openingOf({ ask }, 'ja'), /原因：基準時刻源の時刻が飛びました/);
     const shown = await ask(clocks, {});
     const page = (language: 'en' | 'ja'): string => textOf(clocksView(shown, '', null, () => 0, language));
-    t.true(page('en').includes(`certifies nothing.${why}`));
     t.regex(page('en'), /n1Waits for a person/);
-    t.regex(page('ja'), /原因：基準時刻源の時刻が飛びました.*担当者の対応待ち.*実験環境/);
+    t.regex(page('ja'), /担当者の対応待ち.*実験環境/);
     t.notRegex(page('ja'), /laboratory/);
   },
 );
@@ -139,12 +152,11 @@ for (const fault of Object.keys(faults) as (keyof typeof faults)[])
   test.serial(`after ${fault}, a subscriber reads first that the fault is the TAA's`, async (t) => {
     const { ask, world } = await consoleIn(t, fault, 'subscriber');
     const shown = await ask(overview, {});
-    t.like(shown, { verdict: 'ownNoService', clockOutage: null, concerns: [] });
-    const page = textOf(overviewView(shown, 'en', shown.possiblyOld));
-    t.regex(page, NO_SERVICE);
-    t.is(page.match(/newer stops and doubts may be missing/g)?.length, 1);
+    t.like(shown, { verdict: 'ownNoService', concerns: [] });
+    t.regex(textOf(overviewView(shown, 'en')), /The TAA is out of service/);
+    t.deepEqual(await ask(currentOutage, {}), { verdict: 'ownNoService', clocks: null });
+    t.regex(await openingOf({ ask }), NO_SERVICE);
     const ofTsa = textOf(deviceStatus(await ask(tsas.device, { device: world.device }), 'en', true));
-    t.regex(ofTsa, NO_SERVICE);
     t.notRegex(ofTsa, /Silent|Its owner checks|Check the network/);
   });
 
@@ -153,10 +165,9 @@ for (const fault of Object.keys(faults) as (keyof typeof faults)[])
     const { ask, world, servers } = await consoleIn(t, fault, 'subscriber');
     const { err, out, code } = await clientListOfSubscriber(t, world, servers);
     t.is(code, 0);
-    for (const list of [listText(await ask(tsas.devices, {})), err + out]) {
-      t.regex(list, NO_SERVICE);
+    t.regex(err, NO_SERVICE);
+    for (const list of [listText(await ask(tsas.devices, {})), err + out])
       t.notRegex(list, /silent|Its owner checks/i);
-    }
   });
 
 test.serial('in an outage, a subscriber is not sent to a command that is only for staff', async (t) => {
@@ -170,7 +181,7 @@ test.serial('an outage does not hide from a subscriber that the TSA has failed i
   const { ask, world } = await consoleIn(t, 'a lost majority', 'subscriber', 700n * MS);
   t.like(await ask(overview, {}), { verdict: 'ownNoService', concerns: [{ state: 'failed' }] });
   const ofTsa = textOf(deviceStatus(await ask(tsas.device, { device: world.device }), 'en', true));
-  t.regex(ofTsa, /The fault is the TAA’s.*The clock is outside the limit/);
+  t.regex(ofTsa, /The clock is outside the limit/);
 });
 
 test.serial("staff get no subscriber's banner in place of the advice about the clocks", async (t) => {
@@ -181,7 +192,6 @@ test.serial("staff get no subscriber's banner in place of the advice about the c
 test.serial("a subscriber's page of the clocks gives no cause", async (t) => {
   const { ask } = await consoleIn(t, 'a false reference', 'subscriber');
   const page = textOf(clocksView(await ask(clocks, {}), '', null, () => 0, 'en'));
-  t.regex(page, NO_SERVICE);
   t.notRegex(page, /jumped|for a person|by itself,/);
 });
 
@@ -194,8 +204,60 @@ test.serial('a silent TSA of a sound TAA is still its owner’s affair', async (
   }
   t.like(await ask(overview, {}), { verdict: 'ownAttention', concerns: [{ state: 'silent' }] });
   t.false((await ask(tsas.device, { device: world.device })).isWithoutService);
-  t.is((await ask(clocks, {})).outage, null);
+  t.is(await ask(currentOutage, {}), null);
 });
+
+function changeStatus(
+  { backend: { admin } }: FakeNode,
+  changes: Partial<ReturnType<typeof admin.status>>,
+): void {
+  const status = admin.status();
+  admin.status = () => ({ ...status, ...changes });
+}
+
+for (const role of ['admin', 'operator', 'security-officer', 'auditor'] as const)
+  test.serial(`the role ${role} learns of a lost majority without waiting for a current read`, async (t) => {
+    const { ask, node } = await consoleIn(t, null, role);
+    t.is(await ask(currentOutage, {}), null);
+    changeStatus(node, { leader: '', role: 'RAFT_ROLE_FOLLOWER' });
+    let currentReads = 0;
+    node.freshness = () => {
+      currentReads += 1;
+      return Promise.resolve(OLD);
+    };
+    t.deepEqual(await ask(currentOutage, {}), { verdict: 'noMajority', clocks: null });
+    t.is(currentReads, 0);
+  });
+
+test.serial('an interruption by order is not called an impairment', async (t) => {
+  const { ask, node, world } = await consoleIn(t, null, 'auditor');
+  changeStatus(node, { impairments: ['SERVICE_SUSPENDED'] });
+  t.like(await ask(currentOutage, {}), { verdict: 'impaired' });
+  const scope = { of: 'all', name: '' } as const;
+  world.order({ command: 'suspendService', scope, from: null, until: null, reason: 'fire' });
+  node.backend.admin.interruptions = () => world.cluster.stateMachine.interruptions();
+  t.like(await ask(currentOutage, {}), { verdict: 'interrupted' });
+});
+
+for (const role of ['auditor', 'subscriber'] as const) {
+  test.serial(`if no node answers, the role ${role} reads that the state is not known`, async (t) => {
+    const { ask, servers } = await consoleIn(t, null, role);
+    await servers.servers.close(0);
+    t.deepEqual(await ask(currentOutage, {}), { verdict: 'noAnswer', clocks: null });
+  });
+
+  test.serial(`the Overview of the role ${role} names a leap second while it passes`, async (t) => {
+    const { ask, node } = await consoleIn(t, null, role);
+    const said = async (language: Language) => textOf(overviewView(await ask(overview, {}), language));
+    t.notRegex(await said('en'), /leap second/);
+    const { admin } = node.backend;
+    const clock = admin.clock();
+    admin.clock = () => ({ ...clock, leap: 'LEAP_STATE_IN_PROGRESS' });
+    t.regex(await said('en'), /A leap second is passing/);
+    t.regex(await said('ja'), /うるう秒を実施しています/);
+    t.is(await ask(currentOutage, {}), null);
+  });
+}
 
 test('a subscriber is told of a silent node only while the other nodes serve', (t) => {
   const survey = surveyOf([seen('fukuoka'), seen('osaka')], [silent('tokyo')]);

@@ -128,7 +128,7 @@ test.serial(
     t.is(await refusalOf(ask(release, order)), 'failed TERMINAL_BUSY');
     t.is(submitted.length, 0);
     keyboard.write(`${numberIn(question)}\n`);
-    t.deepEqual(await ordered, { leaf: 7, missing: 0 });
+    t.deepEqual(await ordered, { outcome: 'committed', leaf: 7, missing: 0 });
     t.deepEqual(
       submitted.map((statement) => question.includes(hexOf(decodeOrderStatement(statement).nonce))),
       [true],

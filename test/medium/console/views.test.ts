@@ -377,7 +377,7 @@ test('no line is drawn across a time without measurements', (t) => {
 });
 
 test('a subscriber, who sees no clock history, is referred to the reports', (t) => {
-  const view = clocksView({ nodes: [], limits: null, outage: null }, '', null, () => 0, 'en');
+  const view = clocksView({ nodes: [], limits: null }, '', null, () => 0, 'en');
   t.deepEqual(
     tagsIn(view).flatMap(({ attributes }) => attributes['href'] ?? []),
     ['#/reports'],
@@ -520,7 +520,7 @@ test('the page of the clocks gives the holdover of each clock that serves time',
     name: node,
     clock: { ...clockNowOf(clock), sourceName: { en: 'UTC(NICT)', ja: 'UTC(NICT)' }, sources: [] },
   }));
-  const said = textOf(clocksView({ nodes, limits: null, outage: null }, '', null, () => 0, 'ja'));
+  const said = textOf(clocksView({ nodes, limits: null }, '', null, () => 0, 'ja'));
   t.deepEqual(said.match(/\d+分(継続|で停止)|\d秒/g), ['49分継続', '37分で停止']);
 });
 

@@ -128,6 +128,7 @@ export async function consoleOf(
   const headers = { origin, [TOKEN_HEADER]: hash.slice('#token='.length) };
   return {
     running,
+    tls,
     port,
     headers,
     keyboard,

@@ -46,7 +46,7 @@ export const refusedCommands: readonly string[] = [
 export const subscriberReads: readonly string[] = [
   ...['cert get', 'check', 'client', 'subscriber', 'report', 'notice list', 'notice show'],
   ...['clock status', 'doubt', 'document list'],
-  ...['overview', 'tsas', 'log/known', 'log/find'],
+  ...['outage', 'overview', 'tsas', 'log/known', 'log/find'],
 ];
 
 /** Their job is the whole log, or all of it since an event. */
@@ -71,6 +71,7 @@ const token = { device, token: '$TOKEN' };
  * @param sequence an audit that has a certificate
  */
 export const sweptRoutes = (end: number, sequence = 1): Readonly<Record<string, object>> => ({
+  outage: {},
   overview: {},
   clocks: {},
   'clocks/past': { node: 'tokyo', span: 3_600_000, end },
@@ -88,6 +89,7 @@ export const sweptRoutes = (end: number, sequence = 1): Readonly<Record<string, 
   'register/criteria': {},
   'register/document': { hash: '$DOCUMENT', name: 'contract.txt' },
   'reports/list': {},
+  'reports/day': {},
   'reports/notices': { subscriber: '$SUBSCRIBER', language: 'en' },
   'log/known': {},
   'log/find': { type: '', device, node: '', person: '', until: '', end: 0 },

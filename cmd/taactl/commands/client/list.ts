@@ -16,7 +16,7 @@ import {
   foundText,
 } from '#console/view/devices.js';
 import { span, count } from '#console/view/format.js';
-import { noServiceMessages } from '#console/view/no-service.js';
+import { noServiceMessages } from '#console/view/outage.js';
 import { checkService } from '#operations/operator/subscribers/no-service.js';
 import { isAlertState, troublesOf } from '#operations/cluster-client/device-troubles.js';
 import { rememberNames } from '../../cli/known-names.js';

@@ -1,5 +1,5 @@
 import { route, type EmptyQuery } from '../api.js';
-import type { ClockLimits, ClockNow, ClockOutage } from '../clock-state.js';
+import type { ClockLimits, ClockNow } from '../clock-state.js';
 import type { HistoryAnswer } from '../history-panel.js';
 import type { Bilingual } from '../language.js';
 import type { Window } from '../window.js';
@@ -29,8 +29,6 @@ export interface Clocks {
   /** `clock` is null if the node does not answer. */
   readonly nodes: readonly { readonly name: string; readonly clock: NodeClock | null }[];
   readonly limits: ClockLimits | null;
-  /** Null while a clock serves time. A subscriber learns only that none does. */
-  readonly outage: ClockOutage | 'ofTaa' | null;
 }
 
 export const clocks = route<EmptyQuery, Clocks>('clocks');

@@ -4,8 +4,6 @@ export const messages = bilingual({
   en: {
     title: 'Clocks',
     lead: 'How far each node is from its reference, and how far it could be at most.',
-    noTime: 'No clock serves time, so the cluster certifies nothing.',
-    remedy: 'The Overview says what to do.',
     node: 'Node',
     all: 'All',
     now: 'Now',
@@ -45,8 +43,6 @@ export const messages = bilingual({
   ja: {
     title: '時計',
     lead: '各ノードの基準時刻源との差と、その差が取りうる最大の幅を示します。',
-    noTime: '時刻を提供している時計がないため、証明書を発行できません。',
-    remedy: '対処方法は「概要」で確認できます。',
     node: 'ノード',
     all: 'すべて',
     now: '現在の状態',

@@ -1,23 +1,11 @@
 /** The Clocks page: current state, history, sources and events of all nodes or of one. */
 
-import { clockBadge, holdoverText, outageText, stateBadge, type ClockLimits } from '../clock-state.js';
+import { clockBadge, holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
 import { length, momentText, recordedTime, signed, span } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import { translate, type Language } from '../language.js';
-import {
-  badge,
-  banner,
-  card,
-  choices,
-  empty,
-  heading,
-  link,
-  note,
-  table,
-  type TableColumn,
-} from '../components.js';
+import { badge, card, choices, empty, heading, link, note, table, type TableColumn } from '../components.js';
 import { HistoryPanel, withGaps, type LabelledPlot } from '../history-panel.js';
-import { noServiceBanner } from '../no-service.js';
 import type { Visit } from '../visit.js';
 import {
   clockHistory,
@@ -58,7 +46,7 @@ export function open(visit: Visit): void {
 
 /** @param node the selected node, or empty for all */
 export function clocksView(
-  { nodes, limits, outage }: Clocks,
+  { nodes, limits }: Clocks,
   node: string,
   past: HistoryPanel<ClockHistory> | null,
   choose: (node: string) => void,
@@ -92,7 +80,6 @@ export function clocksView(
   );
   return [
     heading(say.title, say.lead, choices<string>(say.node, options, node, choose)),
-    outageBanner(outage, language),
     card(
       say.now,
       nodeTable(shown, language),
@@ -102,13 +89,6 @@ export function clocksView(
     sources.length > 0 && card(say.sources, sourceTable(sources, language)),
     past?.answer != null && card(say.events, eventTable(past.answer, language)),
   ];
-}
-
-function outageBanner(outage: Clocks['outage'], language: Language): Child {
-  if (outage === null) return null;
-  if (outage === 'ofTaa') return noServiceBanner(language);
-  const say = messages[language];
-  return banner('bad', say.noTime, outageText(outage, language), h('p', {}, link(say.remedy, 'overview')));
 }
 
 function nodeTable(nodes: Clocks['nodes'], language: Language): Tag {

@@ -2,10 +2,9 @@ import type { EvidenceGap } from '../../../state-machine/audits/conditions.js';
 import type { FindingGroup } from '../../../reporting/diagnosis/finding-group.js';
 import type { ServiceVerdict } from '../../../reporting/diagnosis/verdicts.js';
 import { route, type EmptyQuery } from '../api.js';
-import type { ClockLimits, ClockNow, ClockOutage } from '../clock-state.js';
+import type { ClockLimits, ClockNow } from '../clock-state.js';
 import type { DeviceKinds, ToldState } from '../../../operations/cluster-client/device-troubles.js';
 import type { Matter } from '../matters.js';
-import type { PossiblyOld } from '../possibly-old.js';
 
 export interface Member {
   readonly name: string;
@@ -88,11 +87,11 @@ export interface Overview {
   /** Null while no node that answers serves time. */
   readonly now: string | null;
   readonly laboratory: boolean;
+  /** A leap second is less than 5 s away, before or after. */
+  readonly isAtLeapSecond: boolean;
   readonly verdict: Verdict;
   /** No TSA may issue, although the verdict says that the service runs. */
   readonly isIdle: boolean;
-  /** Null while a clock serves time, and for a subscriber. */
-  readonly clockOutage: ClockOutage | null;
   readonly leader: string | null;
   readonly members: readonly Member[];
   /** Null for a subscriber. */
@@ -112,6 +111,4 @@ export interface Overview {
   readonly otherMatters: readonly Matter[];
 }
 
-export const overview = route<EmptyQuery, Overview & { readonly possiblyOld: PossiblyOld | null }>(
-  'overview',
-);
+export const overview = route<EmptyQuery, Overview>('overview');

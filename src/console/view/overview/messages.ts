@@ -2,6 +2,7 @@ import { verdictTexts } from '../../../reporting/diagnosis/verdicts.js';
 import type { Child } from '../html.js';
 import { bilingual } from '../language.js';
 import { code } from '../components.js';
+import { noServiceMessages } from '../outage.js';
 
 type ConcernText = readonly [what: Child, remedy: Child];
 
@@ -12,11 +13,16 @@ export const messages = bilingual({
     title: 'Overview',
     noTime: 'The time is not known',
     laboratory: 'A laboratory: its reference is not UTC(NICT).',
+    leapSecond: {
+      title: 'A leap second is passing',
+      text: 'For about 10 s, the clocks count on without their reference, and audits of clocks that keep UTC are put off. The leap second needs no action.',
+    },
     verdicts: {
       ...verdictTexts.en,
       well: `${verdictTexts.en.well} All is well.`,
       openMatters: `${verdictTexts.en.well} The matters below need a person.`,
       doubts: `${verdictTexts.en.well} Some earlier evidence is in doubt.`,
+      ownNoService: noServiceMessages.en.title,
       ownWell: 'All is well: your TSAs need no attention.',
       ownAttention: 'Something concerns your TSAs: see below.',
       ownDoubts: 'Some of your evidence is in doubt.',
@@ -140,11 +146,16 @@ export const messages = bilingual({
     title: '概要',
     noTime: '現在時刻は不明',
     laboratory: '実験環境です。基準時刻源は UTC(NICT) ではありません。',
+    leapSecond: {
+      title: 'うるう秒を実施しています',
+      text: '約 10 秒間、時計は基準時刻源を使わずに時を刻み、UTC で動く時計の時刻監査は延期されます。うるう秒への対応は不要です。',
+    },
     verdicts: {
       ...verdictTexts.ja,
       well: `${verdictTexts.ja.well}すべて正常です。`,
       openMatters: `${verdictTexts.ja.well}ただし、対応が必要な項目があります。`,
       doubts: `${verdictTexts.ja.well}ただし、過去の証拠の一部に疑義があります。`,
+      ownNoService: noServiceMessages.ja.title,
       ownWell: 'すべて正常です。お客様の TSA に必要な対応はありません。',
       ownAttention: 'お客様の TSA について、ご確認いただきたい事項があります。',
       ownDoubts: 'お客様の証拠の一部に疑義があります。',

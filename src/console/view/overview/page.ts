@@ -2,12 +2,12 @@
 
 import type { AlertState, ToldState } from '../../../operations/cluster-client/device-troubles.js';
 import type { FindingGroup } from '../../../reporting/diagnosis/finding-group.js';
-import { clockBadge, holdoverText, outageText, type ClockLimits } from '../clock-state.js';
+import { clockBadge, holdoverText, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, gapAdvice, gapMessages, deviceMessages, deviceTones } from '../devices.js';
 import { count, length, recordedTime, time } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
-import { matterFacts, matterItem, matterTitle, type Matter } from '../matters.js';
+import { matterFacts, matterItem, matterTitle, theftAdvice, type Matter } from '../matters.js';
 import {
   badge,
   banner,
@@ -21,8 +21,7 @@ import {
   type Tone,
 } from '../components.js';
 import { legend } from '../plot.js';
-import { noServiceBanner } from '../no-service.js';
-import { possiblyOldBanner, type PossiblyOld } from '../possibly-old.js';
+import { serviceTones } from '../outage.js';
 import type { Visit } from '../visit.js';
 import {
   overview,
@@ -39,45 +38,27 @@ import { idleTexts } from '../../../reporting/diagnosis/verdicts.js';
 export function open(visit: Visit): void {
   visit.live(
     () => visit.request(overview, {}),
-    (answer) => overviewView(answer, visit.language, answer.possiblyOld),
+    (answer) => overviewView(answer, visit.language),
     2_000,
   );
 }
 
-const verdictTones: Readonly<Record<Exclude<Verdict, 'ownNoService'>, Tone>> = {
-  well: 'good',
+const verdictTones: Readonly<Record<Verdict, Tone>> = {
+  ...serviceTones,
   ownWell: 'good',
-  attention: 'warn',
   openMatters: 'warn',
-  tsas: 'warn',
-  partlySeen: 'warn',
-  fragileByDesign: 'warn',
-  closed: 'quiet',
   ownAttention: 'warn',
   doubts: 'warn',
   ownDoubts: 'warn',
-  unchecked: 'warn',
   ownUnknown: 'quiet',
-  holdover: 'warn',
-  fragile: 'warn',
-  interrupted: 'warn',
-  notServed: 'bad',
-  impaired: 'bad',
-  noTime: 'bad',
-  noAnswer: 'bad',
-  minority: 'bad',
-  noMajority: 'bad',
 };
 
-function verdictBanner({ verdict, isIdle, clockOutage }: Overview, language: Language): Tag {
-  if (verdict === 'ownNoService') return noServiceBanner(language);
+function verdictBanner({ verdict, isIdle }: Overview, language: Language): Tag {
   const title = (isIdle ? idleTexts[language] : '') + messages[language].verdicts[verdict];
-  return clockOutage === null
-    ? banner(verdictTones[verdict], title)
-    : banner(verdictTones[verdict], title, outageText(clockOutage, language));
+  return banner(verdictTones[verdict], title);
 }
 
-export function overviewView(shown: Overview, language: Language, old: PossiblyOld | null = null): Child {
+export function overviewView(shown: Overview, language: Language): Child {
   const say = messages[language];
   const { members, links, devices, byToken, concerns, notes, otherMatters } = shown;
   const answering = members.filter(({ clock }) => clock !== null);
@@ -96,8 +77,8 @@ export function overviewView(shown: Overview, language: Language, old: PossiblyO
         ' · ',
       ),
     ),
-    h('div', { role: 'status' }, verdictBanner(shown, language)),
-    old !== null && shown.verdict !== 'ownNoService' && possiblyOldBanner(old, language),
+    h('div', { role: 'status', class: 'verdict' }, verdictBanner(shown, language)),
+    shown.isAtLeapSecond && banner('quiet', say.leapSecond.title, h('p', {}, say.leapSecond.text)),
     figures([
       { name: say.issuing, value: tally(devices.issuing, devices.all) },
       ...(byToken.all === 0 ? [] : [{ name: say.byToken, value: tally(byToken.passing, byToken.all) }]),
@@ -309,7 +290,10 @@ function concernText(
         h('br'),
         deviceAdvice(matter.deviceState, [], language, about(matter.devices)),
       ];
-      return [matterTitle(matter, language), [matterFacts(matter, language), advice ?? null]];
+      return [
+        matterTitle(matter, language),
+        [matterFacts(matter, language), advice ?? null, theftAdvice(matter, language)],
+      ];
     }
     case 'untold':
       return say.untold[concern.what];

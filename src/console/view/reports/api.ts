@@ -33,6 +33,9 @@ export const formats = ['pdf', 'html', 'csv', 'cbor', 'receipt'] as const;
 /** Newest first. */
 export const listReports = route<EmptyQuery, readonly Report[]>('reports/list');
 
+/** The day of the month on which reports are made; null if the node does not say it. */
+export const reportDay = route<EmptyQuery, number | null>('reports/day');
+
 /** The newest notices as the subscriber reads them. An empty `subscriber` gives the notices to anybody, in `language`. */
 export const listNotices = route<
   { readonly subscriber: string; readonly language: string },

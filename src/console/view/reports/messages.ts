@@ -7,7 +7,8 @@ export const messages = bilingual({
     subscriber: 'Subscriber',
     all: 'All',
     reports: 'Monthly reports',
-    noReports: 'There is no report yet. The first is made in the month after the first audit.',
+    noReports: 'There is no report yet.',
+    madeOn: (day: number) => ` The report on a month is made on day ${day} of the next month (UTC).`,
     columns: {
       month: 'Month',
       subscriber: 'Subscriber',
@@ -41,7 +42,8 @@ export const messages = bilingual({
     subscriber: '加入者',
     all: 'すべて',
     reports: '月次レポート',
-    noReports: 'レポートはまだありません。最初のレポートは、最初の時刻監査の翌月に作成されます。',
+    noReports: 'レポートはまだありません。',
+    madeOn: (day) => `各月のレポートは、翌月の ${day} 日（UTC）に作成されます。`,
     columns: {
       month: '対象月',
       subscriber: '加入者',

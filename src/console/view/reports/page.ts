@@ -16,7 +16,7 @@ import {
   type TableColumn,
 } from '../components.js';
 import type { Visit } from '../visit.js';
-import { formats, listNotices, listReports, reportFile, type Notice, type Report } from './api.js';
+import { formats, listNotices, listReports, reportDay, reportFile, type Notice, type Report } from './api.js';
 import { messages } from './messages.js';
 
 /** The number of reports shown at first: a year's worth for one subscriber. */
@@ -99,6 +99,7 @@ export function noticeTable({ language }: Visit, notices: readonly Notice[], isS
 /** The list of reports is expensive for a node, so it is loaded again only when a notice announces a new report. */
 export function pageLoader(visit: Pick<Visit, 'request' | 'language'>) {
   let all: readonly Report[] | undefined;
+  let day: number | null | undefined;
   let announced = 0;
   return async (subscriber: string) => {
     const sent = await visit.request(listNotices, { subscriber, language: visit.language });
@@ -108,7 +109,8 @@ export function pageLoader(visit: Pick<Visit, 'request' | 'language'>) {
     );
     if (all === undefined || newest > announced) all = await visit.request(listReports, {});
     announced = newest;
-    return { all, ...sent };
+    if (day === undefined) day = await visit.request(reportDay, {});
+    return { all, day, ...sent };
   };
 }
 
@@ -129,7 +131,7 @@ export function open(visit: Visit): void {
   };
   const live = visit.live(
     () => load(subscriber),
-    ({ all, notices, hasMore }) => {
+    ({ all, day, notices, hasMore }) => {
       const reports = all.filter((each) => subscriber === '' || each.subscriber === subscriber);
       const named = [
         subscriber,
@@ -144,7 +146,7 @@ export function open(visit: Visit): void {
         card(
           say.reports,
           reports.length === 0
-            ? empty(say.noReports)
+            ? empty([say.noReports, day !== null && say.madeOn(day)])
             : reportTable(visit, reports.slice(0, most), isSubscriber),
           reports.length > most && button(say.moreReports(reports.length), showAll),
           reports.length > 0 &&

@@ -9,14 +9,14 @@ import type { Window } from '../window.js';
 export interface ShownDevice extends Device {
   /** Its offset is from the laboratory's own reference, and not from UTC(NICT). */
   readonly laboratory?: boolean;
-  /** For a subscriber: the TAA is out of service. */
-  readonly isWithoutService?: boolean;
 }
 
 export const devices = route<EmptyQuery, readonly ShownDevice[]>('tsas');
 
 /** Lengths are in ns. */
 export interface DeviceDetails extends ShownDevice {
+  /** For a subscriber: the TAA is out of service, which explains an ended lease. */
+  readonly isWithoutService?: boolean;
   readonly connectedTo: readonly string[];
   /** Where nodes request its tokens; null unless it is audited by token. */
   readonly url: string | null;

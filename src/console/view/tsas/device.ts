@@ -22,7 +22,7 @@ import {
 import { count, length, momentText, signed, span, time, timeLeft } from '../format.js';
 import { address, h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
-import { matterFacts, matterTitle } from '../matters.js';
+import { matterFacts, matterTitle, theftAdvice } from '../matters.js';
 import {
   badge,
   banner,
@@ -42,7 +42,6 @@ import {
   type TableColumn,
 } from '../components.js';
 import { HistoryPanel, withGaps } from '../history-panel.js';
-import { noServiceBanner } from '../no-service.js';
 import type { Plot } from '../plot.js';
 import type { OrderDialog, Visit } from '../visit.js';
 import * as api from './api.js';
@@ -143,7 +142,6 @@ export function deviceStatus(
   const certified = details.certificate === null ? (latest?.certified ?? null) : null;
   const reader = { isOfSubscriber, name: details.name, isRemedyWaiting: isRemedyWaiting(details) };
   return [
-    isWithoutService && noServiceBanner(language),
     alert !== null &&
       alert !== 'stopped' &&
       banner(
@@ -188,7 +186,13 @@ const MOST_BANNERS = 3;
 const doubtBanners = (doubts: api.DeviceHistory['doubts'], language: Language): Child =>
   doubts
     .slice(0, MOST_BANNERS)
-    .map((doubt) => banner('warn', matterTitle(doubt, language), h('p', {}, matterFacts(doubt, language))));
+    .map((doubt) =>
+      banner(
+        'warn',
+        matterTitle(doubt, language),
+        h('p', {}, matterFacts(doubt, language), theftAdvice(doubt, language)),
+      ),
+    );
 
 function lapseBanner(lapses: api.Lapses | null, language: Language): Child {
   if (lapses === null) return null;

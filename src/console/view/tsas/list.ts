@@ -6,7 +6,6 @@ import { count, span } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import { choices, empty, field, heading, link, table, toolbar, type TableColumn } from '../components.js';
-import { noServiceBanner } from '../no-service.js';
 import type { Visit } from '../visit.js';
 import { devices, type ShownDevice } from './api.js';
 import { messages } from './messages.js';
@@ -77,7 +76,6 @@ export function listView(
     );
   return [
     heading(say.title, say.lead),
-    all[0]?.isWithoutService === true && noServiceBanner(language),
     toolbar(
       field(say.search, { type: 'search', value: filter.text, onInput: (text) => change({ text }) }),
       choices<string>(

@@ -17,7 +17,7 @@ import { fetchGenesis } from '../enrolment/enrol.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { checkOrder, requireAccepted } from '../orders/acceptance.js';
-import { prepareOrder, submitSigned } from '../submit-order.js';
+import { prepareOrder, signOrder, submitSigned } from '../submit-order.js';
 import { describeCertificate, renewedEnd, type HolderCertificate } from './certificates.js';
 import { fetchFreshExpiries } from './list.js';
 import { fetchCurrentStatus } from '../../cluster-client/answers.js';
@@ -163,7 +163,8 @@ async function orderIssuing(
     const order = { command: 'renewIssuer', node: identity.name, certificate: certificate.der } as const;
     requireAccepted(await checkOrder(connection, order, null));
     const prepared = await prepareOrder(connection, order);
-    const { waiting } = await submitSigned(connection, credentials.person, prepared, null);
+    const signed = await signOrder(connection, credentials.person, prepared, null);
+    const { waiting } = await submitSigned(connection, signed);
     if (waiting === null) return { outcome: 'accepted', detail: '' };
     return { outcome: 'waiting', detail: approvalCommand(waiting.leafIndex, prepared.statement) };
   } catch (error) {

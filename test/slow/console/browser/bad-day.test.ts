@@ -166,9 +166,10 @@ test.serial(
       t.regex(await textOf(page), /TSAs that may issue\s+Not known/);
       const opening =
         page === staff ? /the reference has jumped[^]*wait for a person/ : /The fault is the TAA/;
+      await page.locator('#outage .banner', { hasText: opening }).waitFor();
       t.regex(await page.locator('.banner').first().innerText(), opening);
       await open(page, 'clocks');
-      t.regex(await page.locator('#page .banner').innerText(), opening);
+      t.regex(await page.locator('.banner').first().innerText(), opening);
       t.deepEqual(await barriersOf(page), []);
       await open(page, 'tsas');
       t.regex(
@@ -194,19 +195,50 @@ test.serial(
   },
 );
 
-test.serial('without a majority, the pages of a subscriber’s TSAs open with the outage', async (t) => {
-  const { page } = await consoleOf(t, subscriber);
-  await pull('stop-node');
-  await pull('cut-link');
-  await openTsa(page, 'tsa-honest');
-  await page.locator('#possibly-old .banner').waitFor({ state: 'attached' });
-  await sees(page, 'The TAA is out of service');
-  t.regex(await page.locator('.banner:visible').first().innerText(), /^The TAA is out of service/);
-  await pull('mend-link');
-  await pull('start-node');
-  await page.locator('.no-service').waitFor({ state: 'detached' });
-  await sees(page, 'May issue');
-});
+test.serial(
+  'without a majority, every page opens with the outage, and a stop is followed until it is in force',
+  async (t) => {
+    const owner = (await consoleOf(t, subscriber)).page;
+    const { page: staff, terminal } = await consoleOf(t, lab.cluster.files.administrator);
+    await openTsa(staff, 'tsa-wrong');
+    await pull('stop-node');
+    await pull('cut-link');
+    await sees(staff, 'The service is down');
+    await staff.getByRole('button', { name: 'Order to stop' }).click();
+    const dialog = staff.locator('dialog');
+    await dialog.locator('input').fill('precaution');
+    await sign(staff, terminal);
+    await dialog.getByText('The outcome is not known yet').waitFor();
+    t.notRegex(await dialog.innerText(), /did not work/);
+    t.deepEqual(await barriersOf(staff), []);
+
+    const examiner = (await consoleOf(t, auditor)).page;
+    for (const [page, opening] of [
+      [owner, /^The TAA is out of service/],
+      [examiner, /^The service is down/],
+    ] as const) {
+      await page.locator('#outage .banner').waitFor();
+      for (const link of await page.locator('nav a').all()) {
+        await link.click();
+        t.regex(await page.locator('.banner:visible').first().innerText(), opening);
+      }
+      await open(page, 'overview');
+      t.is(await page.locator('.banner:visible', { hasText: opening }).count(), 1);
+    }
+
+    await pull('mend-link');
+    await pull('start-node');
+    await dialog.getByText('The order is in force').waitFor();
+    await staff.keyboard.press('Escape');
+    await staff.getByRole('button', { name: 'Release' }).click();
+    await dialog.locator('input').fill('the majority is back');
+    await sign(staff, terminal);
+    await dialog.getByText('The order is in force').waitFor();
+    await owner.locator('#outage .banner').waitFor({ state: 'detached' });
+    await openTsa(owner, 'tsa-honest');
+    await sees(owner, 'May issue');
+  },
+);
 
 test.serial('an open Reports page shows a new report', async (t) => {
   const { page } = await consoleOf(t, subscriber);

@@ -249,7 +249,7 @@ const openIncidentsCheck = (code: string, event: LocalisedText) =>
 
 /** One person alone can declare an emergency, so it counts as explained only once its incident is closed. */
 const emergenciesExplained = openIncidentsCheck('emergencyStop', {
-  en: 'the service was stopped without notice',
+  en: 'a TSA or the service was stopped without notice',
   ja: '予告なしの停止',
 });
 const clockFaultsExplained = openIncidentsCheck('clockOutOfTolerance', {

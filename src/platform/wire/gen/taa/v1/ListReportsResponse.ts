@@ -11,6 +11,10 @@ export interface ListReportsResponse {
    * Opaque id of the subscriber.
    */
   'subscriber'?: (string);
+  /**
+   * The day of the month (UTC) on which the report on the previous month is made; 0 from a release that does not say it.
+   */
+  'reportDay'?: (number);
 }
 
 export interface ListReportsResponse__Output {
@@ -22,4 +26,8 @@ export interface ListReportsResponse__Output {
    * Opaque id of the subscriber.
    */
   'subscriber': (string);
+  /**
+   * The day of the month (UTC) on which the report on the previous month is made; 0 from a release that does not say it.
+   */
+  'reportDay': (number);
 }
