@@ -379,6 +379,8 @@ export const reasonTable = {
   NO_DOCUMENT: cause('askSender'),
   /** The stamp does not match the file after which it is named, and that file has another stamp. */
   NAMED_AFTER_OTHER_FILE: cause<{ readonly file: string }>('askSender'),
+  /** The stamp is for the same bytes as a document, but does not count, because that document has other stamps. */
+  STAMP_NOT_COUNTED: cause<{ readonly file: string }>('askSender'),
   /** Another file matches the stamp that is named after this one. */
   OTHER_FILE_MATCHES: cause<{ readonly file: string }>(),
   /** The stamp that is named after this file is for another file. */
@@ -471,6 +473,8 @@ export const reasonTable = {
   OFFICE_SIGNATURE_NOT_OPENED: cause('askSender'),
   /** The file is named like a PDF, but is none. */
   NOT_A_PDF: cause('askSender'),
+  /** The PDF lacks its end, as after an interrupted download. */
+  PDF_CUT_OFF: cause('askSender'),
   /** The file is named like a PDF, but is a CAdES signature. */
   CADES_NAMED_PDF: cause('askSender'),
   /** The file is named like a CAdES signature, but is none. */
@@ -539,6 +543,7 @@ export const reasonTable = {
   // Programs do not get the codes from here on. A warning has a code of its own, and a caller's own judge has none.
   SIGNATURE_MISMATCH: uncoded(),
   CHANGED_AFTER_SIGNATURE: uncoded<Quoting>(),
+  STAMP_MISMATCH: uncoded<{ readonly file: string }>(),
   NOT_COMPARED: uncoded(),
   NOT_SEARCHED: uncoded<{ readonly part: UnsearchedPart }>(),
   STAMP_MAY_COVER_TEXT: uncoded(),

@@ -21,6 +21,7 @@ import { collectMissingLists, type CheckRow, type DocumentResult } from './rows.
 import type { DocumentFile } from './source.js';
 import { hasClockJudged, isStamp, type StampFinding, type FoundStamp } from './stamp.js';
 import { withEvidenceUnfetched, type IsUnfetched } from './unfetched.js';
+import { isStampMismatch } from './warnings.js';
 
 /** The options of `checkDocuments`: the period whose stamps are checked, which stamps count, and a callback for progress. */
 export interface CheckOptions {
@@ -111,7 +112,10 @@ export async function* checkFolder(
     const { file, findings } = examined;
     const stamps = findings.filter(isStamp);
     const stampsOfZip = (examined.stampsOfZip ?? []).filter(isStamp);
+    // Whoever edits a document and stamps it again chooses its new date, and so the period in which nobody looks.
+    const isInEveryPeriod = examined.warnings?.some(isStampMismatch) === true;
     const areAllOutside =
+      !isInEveryPeriod &&
       stamps.length === findings.length &&
       stamps.every(({ time, fault }) => fault === null && isOutside(time));
     if (areAllOutside && (await needNoVerdict(stamps, judge))) {
@@ -126,7 +130,7 @@ export async function* checkFolder(
       result.integrity === 'unchanged' && result.time !== null
         ? datesForPeriod(result.time, result.rows).every(isOutside)
         : areAllOutside && isDated(result);
-    yield { file, stamps, stampsOfZip, result: isHidden ? null : result };
+    yield { file, stamps, stampsOfZip, result: isHidden && !isInEveryPeriod ? null : result };
   }
 }
 

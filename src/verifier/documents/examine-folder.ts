@@ -3,19 +3,18 @@
 import { hexOf } from '#base/bytes.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { Reason } from '#evidence/reasons/reason.js';
-import { examineDocument, lacksOnlyStamp, type Examination, type Examined } from './examine.js';
+import { lacksOnlyStamp, type Examined } from './examine.js';
 import { isAsked, type Folder } from './folder.js';
-import { MAX_SIGNATURES } from './limits.js';
 import { addTo, baseName } from './names.js';
-import { namedAfterOther, outcomes, unlessUnreadable } from './outcomes.js';
+import { namedAfterOther, notCountedFor, outcomes, unlessUnreadable } from './outcomes.js';
 import { copyFinder } from './pairing/copies.js';
+import { examineCountingStamps } from './pairing/counting.js';
 import type { Link } from './pairing/detached.js';
-import { findIgnoredOutsiders } from './pairing/outsiders.js';
 import { isFromOutside, pairFolder } from './pairing/pairs.js';
-import type { PackedFile } from './rows.js';
+import type { Outcome, PackedFile } from './rows.js';
 import { withOpenFile, type DocumentFile } from './source.js';
 import { isStamp, type StampFinding } from './stamp.js';
-import { notSearched, warningsOfContents, type Warning } from './warnings.js';
+import { isStampMismatch, notSearched, warningsOfContents, type Warning } from './warnings.js';
 
 export interface ExaminedFile extends Examined {
   readonly file: DocumentFile;
@@ -33,7 +32,7 @@ interface Options {
 /**
  * Yields one result for each document that is not skipped. Stamp files and the contents of a stamped ZIP file appear within that result.
  * A file in the ZIP file gets a result too if it has a stamp of its own.
- * @param judge is asked only whether a token from outside is damaged (./pairing/outsiders.ts)
+ * @param judge is asked only which of several stamps count (./pairing/counting.ts)
  */
 export async function* examineFolder(
   folder: Folder,
@@ -52,9 +51,9 @@ export async function* examineFolder(
     !links.has(file) && !paired.has(file) && !skipped.has(file);
   const isOutsider = (link: Link, file: DocumentFile): boolean =>
     link.isOfTwin === true || isFromOutside(link, file, folder);
-  const hasOnlyOutsiders = (file: DocumentFile): boolean =>
-    links.get(file)?.every((link) => isOutsider(link, file)) === true;
-  const mayBeCopy = (file: DocumentFile): boolean => isAlone(file) || hasOnlyOutsiders(file);
+  /** A document whose stamp file is named after it and lies beside it needs no stamp of an identical file. */
+  const mayBeCopy = (file: DocumentFile): boolean =>
+    links.get(file)?.every((link) => link.isNamed !== true || isOutsider(link, file)) ?? isAlone(file);
   const linksOfCopy = asked.some(mayBeCopy) ? copyFinder(links, digests) : () => Promise.resolve([]);
   // A ZIP file is a document only if it is stamped, which must be known before the files in it are examined.
   for (const zip of [...zips.keys()].filter(isAlone)) {
@@ -67,46 +66,45 @@ export async function* examineFolder(
   ]);
   let filesDone = asked.length - documents.size;
 
-  /** The stamp files that have counted for a document, and those that a document has ignored. */
+  /** The stamp files that have counted for a document. */
   const counting = new Set<DocumentFile>();
-  const ignored = new Set<DocumentFile>();
+  /** Those that have not counted for a document, and what their own line says about that. */
+  const ignored = new Map<DocumentFile, Outcome>();
 
-  const examineWithLinks = async (file: DocumentFile): Promise<Examined> => {
-    const isSearched = (!paired.has(file) || ignored.has(file)) && !zips.has(file);
-    const examination = { file, bareLinks: pairs.bareLinks.get(file), isSearched, withHash: withHashes };
-    let used: readonly Link[] = [];
-    const examineWith = (chosen: Examination['chooseLinks']): Promise<Examined> =>
-      examineDocument({ ...examination, links: links.get(file) ?? [], chooseLinks: chosen }, digests);
-    let examined = await examineWith(async (own, source) => {
-      const ofCopy = own.length === 0 || hasOnlyOutsiders(file) ? await linksOfCopy(file, source) : [];
-      const all = [...new Map([...own, ...ofCopy].map((link) => [link.stampFile, link])).values()];
-      used = withFewOutsiders(ofCopy.length === 0 ? own : all, (link) => isOutsider(link, file));
-      return used;
-    });
-    const outsiders = used.filter((link) => isOutsider(link, file));
-    const unsound = outsiders.length === 0 ? [] : await findIgnoredOutsiders(examined, outsiders, judge);
-    if (unsound.length > 0) {
-      used = used.filter((link) => !unsound.includes(link));
-      examined = await examineWith(() => Promise.resolve(used));
-    }
-    for (const link of links.get(file) ?? [])
-      if (examined.isUnread !== true && !used.includes(link)) ignored.add(link.stampFile);
-    for (const { stampFile } of used) counting.add(stampFile);
+  const examineWithLinks = async (
+    file: DocumentFile,
+    stampsOfZip: readonly StampFinding[] = [],
+  ): Promise<Examined> => {
+    const own = links.get(file) ?? [];
+    const candidates = {
+      file,
+      links: own,
+      bareLinks: pairs.bareLinks.get(file),
+      isSearched: (!paired.has(file) || ignored.has(file)) && !zips.has(file),
+      withHash: withHashes,
+      isOutsider: (link: Link) => isOutsider(link, file),
+      linksOfCopy: mayBeCopy(file) ? linksOfCopy : null,
+      stampsOfZip,
+    };
+    const { examined, links: counted } = await examineCountingStamps(candidates, digests, judge);
+    for (const { stampFile } of counted) counting.add(stampFile);
+    for (const { stampFile, isMatched } of own)
+      if (!counting.has(stampFile))
+        ignored.set(stampFile, isMatched ? notCountedFor(file.name) : namedAfterOther(baseName(file.name)));
     return examined;
   };
 
-  const examine = async (file: DocumentFile): Promise<ExaminedFile> => {
-    const examined = await examineWithLinks(file);
+  const examine = async (file: DocumentFile, stampsOfZip?: readonly StampFinding[]): Promise<ExaminedFile> => {
+    const examined = await examineWithLinks(file, stampsOfZip);
     digests.forget(file);
     onProgress?.(++filesDone, asked.length);
     const namesake = pairs.namedAfter.get(file);
-    const findings = examined.findings.map((finding) =>
-      namesake !== undefined && isStamp(finding) && finding.fault === outcomes.contentMissing
-        ? { ...finding, fault: namedAfterOther(baseName(namesake.name)) }
-        : finding,
-    );
     const isClosedZip = zips.get(file)?.answer === 'unreadable';
-    return { file, ...examined, findings, ...(isClosedZip && { warnings: [notUnpacked] }) };
+    return {
+      file,
+      ...(namesake === undefined ? examined : explainLoneStamps(examined, namedAfterOther(baseName(namesake.name)))),
+      ...(isClosedZip && { warnings: [notUnpacked, ...(examined.warnings ?? []).filter(isStampMismatch)] }),
+    };
   };
 
   const hashIfAsked = async (file: DocumentFile): Promise<string | null> => {
@@ -126,7 +124,7 @@ export async function* examineFolder(
     const warnings: [file: string, Warning][] = [];
     let isAnyUnread = false;
     for (const entry of entries) {
-      const inner = documents.has(entry) ? await examine(entry) : undefined;
+      const inner = documents.has(entry) ? await examine(entry, stampsOfZip) : undefined;
       const sha256 = inner === undefined ? await hashIfAsked(entry) : inner.sha256;
       const path = entry.name.slice(zip.name.length + 1);
       contents.push({ file: path, sha256 });
@@ -169,16 +167,18 @@ export async function* examineFolder(
     }
   }
   // A token that no document has accepted must not leave the check.
-  for (const file of ignored)
-    if (!counting.has(file) && !documents.has(file)) yield { file, ...(await examineWithLinks(file)) };
+  for (const [file, why] of ignored)
+    if (!counting.has(file) && !documents.has(file))
+      yield { file, ...explainLoneStamps(await examineWithLinks(file), why) };
 }
 
-/** A flood of outsiders must not push a document over the limit of its stamps. */
-function withFewOutsiders(links: readonly Link[], isOutsider: (link: Link) => boolean): readonly Link[] {
-  if (links.length <= MAX_SIGNATURES) return links;
-  const own = links.filter((link) => !isOutsider(link));
-  return [...own, ...links.filter(isOutsider).slice(0, Math.max(0, MAX_SIGNATURES - own.length))];
-}
+/** Replaces "no file here matches it" with the reason why the stamp file has no document. */
+const explainLoneStamps = (examined: Examined, fault: Outcome): Examined => ({
+  ...examined,
+  findings: examined.findings.map((finding) =>
+    isStamp(finding) && finding.fault === outcomes.contentMissing ? { ...finding, fault } : finding,
+  ),
+});
 
 const notUnpacked = notSearched('packedFile');
 const byStampOfZip: readonly Reason[] = [{ code: 'STAMP_OF_ZIP' }];

@@ -8,6 +8,7 @@ import type { Digests } from './pairing/digests.js';
 import { requireFewSignatures } from './limits.js';
 import { isPdfName, withoutExtension } from './names.js';
 import { containerNotOpened, outcomeOfError, outcomes, unlessUnreadable, unsupported } from './outcomes.js';
+import { isCutOff } from './pdf/cut-off.js';
 import { examinePdf, hasPdfHeader } from './pdf/stamps.js';
 import type { Outcome } from './rows.js';
 import {
@@ -21,6 +22,7 @@ import {
 } from './source.js';
 import { readStampFile, type StampFile } from './stamp-file.js';
 import {
+  findFault,
   isAltered,
   isBareSignature,
   isFinding,
@@ -93,7 +95,7 @@ export async function examineDocument(
         compare,
       );
       return {
-        findings,
+        findings: isSearched ? await withCut(findings, source) : findings,
         signatures,
         warnings: [
           ...signatures.flatMap(warningsOfSignature),
@@ -115,6 +117,17 @@ export async function examineDocument(
   }
 }
 
+/** A PDF has its stamps at its end, so a download that was interrupted looks unstamped or edited. */
+async function withCut(findings: readonly StampFinding[], source: ByteSource): Promise<readonly StampFinding[]> {
+  const lacksStamp = findings.every((finding) => findFault(finding)?.answer === 'noStamp');
+  const isDamaged = (finding: StampFinding): boolean => isAltered(finding) || (!isStamp(finding) && finding.answer === 'unreadable');
+  if (!(lacksStamp || findings.some(isDamaged)) || !(await isCutOff(source))) return findings;
+  if (lacksStamp) return [outcomes.cutOff, ...findings];
+  return findings.map((finding) =>
+    isDamaged(finding) ? { ...finding, remarks: [...(finding.remarks ?? []), ...outcomes.cutOff.reasons] } : finding,
+  );
+}
+
 const isOfSignature = (found: Found): boolean =>
   isBareSignature(found) || (isStamp(found) && found.kind !== 'document');
 
@@ -125,6 +138,7 @@ const asBareSignature = (found: Found): readonly BareSignature[] =>
 export const lacksOnlyStamp = (finding: StampFinding): boolean =>
   isUnopened(finding) ||
   finding === outcomes.notPdf ||
+  finding === outcomes.cutOff ||
   finding === outcomes.cadesNamedPdf ||
   (!isStamp(finding) && finding.answer === 'unstampedBytes');
 

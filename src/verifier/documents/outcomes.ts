@@ -39,6 +39,7 @@ export const outcomes = {
   contentMissing: outcome('contentMissing', { code: 'NO_DOCUMENT' }),
   noEvidence: outcome('noEvidence', { code: 'NO_EVIDENCE' }),
   notPdf: outcome('unreadable', { code: 'NOT_A_PDF' }),
+  cutOff: matching(unjudged(outcome('unreadable', { code: 'PDF_CUT_OFF' }))),
   cadesNamedPdf: outcome('unreadable', { code: 'CADES_NAMED_PDF' }),
   pdfNotOpened: notOpened('closedPdfPart', { code: 'PDF_NOT_OPENED' }),
   plainAttachment: outcome('notOpened', attachment),
@@ -52,6 +53,9 @@ export const outcomes = {
 
 export const namedAfterOther = (file: string): Outcome =>
   outcome('contentMissing', { code: 'NAMED_AFTER_OTHER_FILE', file });
+
+export const notCountedFor = (file: string): Outcome =>
+  outcome('contentMissing', { code: 'STAMP_NOT_COUNTED', file });
 
 export const algorithmNotJudged = (algorithm: string): Fault =>
   matching(unjudged(outcome('notShown', { code: 'ALGORITHM_NOT_JUDGED', algorithm })));

@@ -76,6 +76,8 @@ export interface DocumentWarning {
     | 'signatureMismatch'
     /** A revision after such a signature changed the PDF. */
     | 'changedAfterSignature'
+    /** A stamp file beside the document bears its full name, but does not match it or was altered. */
+    | 'stampMismatch'
     /** Another stamp or signature is damaged, or cannot be compared for another reason. */
     | 'notCompared'
     /** A part of the file, such as an attachment, may hold stamps. */
@@ -90,9 +92,9 @@ export interface DocumentWarning {
   readonly text: Bilingual;
 }
 
-const signsOfEdit: readonly DocumentWarning['code'][] = ['signatureMismatch', 'changedAfterSignature'];
+const signsOfEdit: readonly DocumentWarning['code'][] = ['signatureMismatch', 'changedAfterSignature', 'stampMismatch'];
 
-/** Whether a warning shows that the document is not what somebody signed. Only a person can tell an honest cause from a forgery. */
+/** Whether a warning shows that the document is not what somebody signed or stamped. Only a person can tell an honest cause from a forgery. */
 export const needsReview = ({
   warnings,
 }: {

@@ -151,8 +151,8 @@ export function makeRow(
     : stamp && carriedCertificates(stamp.token).find((one) => isNamed(stamp.token.signer, one));
   const certificateEnds = clock?.certificateEnds ?? carried?.notAfter;
   const row = {
-    file: finding.stampFile ?? document,
-    document: finding.stampFile === undefined ? null : document,
+    file: finding.link?.stampFile.name ?? document,
+    document: finding.link === undefined ? null : document,
     kind: stamp?.kind ?? null,
     time: stamp?.time ?? null,
     tsa: clock?.tsa ?? unitName(carried),

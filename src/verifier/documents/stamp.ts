@@ -6,6 +6,7 @@ import type { Reason } from '#evidence/reasons/reason.js';
 import { readToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { hashNameOf, mlDsaNamedBy, notJudged, SHAKE_256, tokenHashes } from '#evidence/token/algorithms.js';
 import { readTstInfo } from '#evidence/token/tst-info.js';
+import type { Link } from './pairing/detached.js';
 import type { LaterRevisions } from './pdf/revisions.js';
 import { algorithmNotJudged, outcomeOfFault, outcomes } from './outcomes.js';
 import type { Fault, Outcome, StampKind } from './rows.js';
@@ -47,7 +48,7 @@ interface Place {
   /** What those bytes did. */
   readonly later?: LaterRevisions;
   /** The token file or detached signature in which it was found; absent if that was the document itself. */
-  readonly stampFile?: string;
+  readonly link?: Link;
   /** How that file was matched with the document. */
   readonly remarks?: readonly Reason[] | undefined;
 }

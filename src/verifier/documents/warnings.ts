@@ -23,6 +23,10 @@ const notCompared = warning('notCompared', { code: 'NOT_COMPARED' });
 export const notSearched = (part: UnsearchedPart): Warning =>
   warning('notSearched', { code: 'NOT_SEARCHED', part });
 
+export const stampMismatch = (file: string): Warning => warning('stampMismatch', { code: 'STAMP_MISMATCH', file });
+
+export const isStampMismatch = ({ code }: Pick<Warning, 'code'>): boolean => code === 'stampMismatch';
+
 /** The CA revokes the certificate of a stolen key, so a holder must not wait for the day on which that certificate ends. */
 export const stolenKey = (reportedAt: TaiNs): Warning =>
   warning('stolenKey', { code: 'STOLEN_KEY_MAY_BE_REFUSED', at: reportedAt }, { code: 'KEEP_PROOF_FILE' });

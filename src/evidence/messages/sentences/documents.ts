@@ -46,6 +46,11 @@ export const documentSentences = {
       'no file here matches it; put its document beside it',
       '一致するファイルがありません。対象の文書を同じフォルダに置いてください',
     ),
+  STAMP_NOT_COUNTED: ({ file }) =>
+    bilingual(
+      `it is for the same contents as ${bidiIsolate(file)}, but does not count for that file, which has other stamps`,
+      `${bidiIsolate(file)} と同じ内容に対するものですが、そのファイルには別のタイムスタンプがあるため、判定には使っていません`,
+    ),
   NAMED_AFTER_OTHER_FILE: ({ file }) =>
     bilingual(
       `it is named after ${bidiIsolate(file)}, which it does not match; that file may have been changed and stamped again`,

@@ -65,6 +65,11 @@ export const fileSentences = {
     ),
   NOT_A_PDF: () =>
     bilingual('the file is named like a PDF, but is none', '拡張子は PDF ですが、PDF ファイルではありません'),
+  PDF_CUT_OFF: () =>
+    bilingual(
+      'the PDF is cut off before its end, as after an interrupted download; get the whole file again',
+      'PDF が途中で切れています。ダウンロードの中断などが考えられるため、完全なファイルを入手し直してください',
+    ),
   CADES_NAMED_PDF: () =>
     bilingual(
       'the file is named like a PDF, but is a CAdES signature, and a viewer may show what was not signed; give it the extension .p7m',

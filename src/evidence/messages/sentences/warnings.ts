@@ -19,6 +19,11 @@ export const warningSentences = {
       `署名の後に文書が変更されています（${ja}）`,
     );
   },
+  STAMP_MISMATCH: ({ file }) =>
+    bilingual(
+      `${bidiIsolate(file)} bears the name of this document, but is damaged or for other contents, so the document may have been changed and stamped again`,
+      `この文書の名前が付いた ${bidiIsolate(file)} は、破損しているか、別の内容に対するものです。文書が変更された後に、タイムスタンプが付与し直された可能性があります`,
+    ),
   NOT_COMPARED: () =>
     bilingual(
       `another stamp or signature cannot be compared with the document, ${unseen.en}`,

@@ -20,7 +20,8 @@ export function copyFinder(links: ReadonlyMap<DocumentFile, readonly Link[]>, di
     const known = digests.knownOf(original);
     if (known === undefined) continue;
     const key = hexOf(known.digest);
-    const matched = own.filter(({ isMatched }) => isMatched);
+    // A stamp file is named after the original, and says nothing by its name about a copy.
+    const matched = own.filter(({ isMatched }) => isMatched).map((link) => ({ ...link, claimsDocument: false }));
     const others = linksByDigest.get(key) ?? [];
     if (matched.length === 0 || others.length >= ENOUGH_LINKS) continue;
     linksByDigest.set(key, [...others, ...matched]);

@@ -26,6 +26,10 @@ export interface Link {
   readonly via?: DocumentFile;
   /** Absent if only the names speak for the pair. */
   readonly isMatched?: true;
+  /** It is named after the document. Absent if it was found by its hash alone. */
+  readonly isNamed?: true;
+  /** It bears the document's full name, and no numbered namesake explains that name. So a mismatch is a sign of an edit. */
+  readonly claimsDocument?: boolean;
   /** It matches another file that was given under the same name. */
   readonly isOfTwin?: true;
   readonly remarks?: readonly Reason[] | undefined;
@@ -58,7 +62,7 @@ export async function examineLink(link: Link, document: OpenDocument | Outcome):
     .catch((error: unknown): readonly Found[] => [outcomeOfError(error)]);
   return findings.map((finding) => ({
     ...finding,
-    stampFile: link.stampFile.name,
+    link,
     remarks: finding.remarks ?? link.remarks,
   }));
 }

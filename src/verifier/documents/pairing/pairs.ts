@@ -3,13 +3,13 @@
  *
  * 1. A file after which it is named, and which matches it.
  * 2. A file whose full name it bears, although it does not match. Otherwise a copy of the original would hide an alteration.
- * 3. Any file that matches it.
+ * 3. Any file that matches it, and of identical files the nearest.
  * 4. A file after which it is named, beside it or one folder up, and which no other stamp file matches.
  *
  * A file that was given under the name of a stamped file, and that has no stamp file of its own, is compared with that file's stamps.
  * A token file that holds no token, such as a TSA's refusal, belongs to the file after which it is named.
  *
- * Pairing proves nothing. Every pair is compared when its document is examined.
+ * Pairing proves nothing. Every pair is compared when its document is examined, and ./counting.ts then decides which pairs count.
  */
 
 import type { Reason } from '#evidence/reasons/reason.js';
@@ -19,6 +19,7 @@ import { Digests, type FileSearch } from './digests.js';
 import { isAsked, type Folder } from '../folder.js';
 import {
   addTo,
+  areNumberedNamesakes,
   baseName,
   folderOf,
   isCadesName,
@@ -50,8 +51,11 @@ export interface Pairs {
   readonly digests: Digests;
 }
 
-/** Whether the stamp file lies in a ZIP file, and the document outside that ZIP file. The two may then come from different people. */
-export function isFromOutside(
+/** Whether the stamp file lies in another folder or ZIP file than the document. The two may then come from different people. */
+export const isFromOutside = (link: Link, document: DocumentFile, folder: Pick<Folder, 'containers'>): boolean =>
+  folderOf(link.stampFile.name) !== folderOf(document.name) || isFromOtherZip(link, document, folder);
+
+function isFromOtherZip(
   { stampFile }: Link,
   document: DocumentFile,
   { containers }: Pick<Folder, 'containers'>,
@@ -126,6 +130,16 @@ async function* detachedAmong(files: readonly DocumentFile[]): AsyncGenerator<De
 
 const givenNameOf = ({ name, givenName = name }: DocumentFile): string => givenName;
 
+/** The files beside the stamp file, or else those that share the most folders with it. So a sender's copy of a document gets no token of the reader. */
+function nearestTo({ name }: DocumentFile, files: readonly DocumentFile[]): readonly DocumentFile[] {
+  if (files.length < 2) return files;
+  for (let folder = folderOf(name); ; folder = folderOf(folder.slice(0, -1))) {
+    const below = files.filter((file) => file.name.startsWith(folder));
+    const within = below.filter((file) => folderOf(file.name) === folder);
+    if (below.length > 0) return within.length > 0 ? within : below;
+  }
+}
+
 class Pairing {
   readonly links = new Map<DocumentFile, Link[]>();
   readonly remarks = new Map<DocumentFile, readonly Reason[]>();
@@ -155,28 +169,34 @@ class Pairing {
 
   /** Rule 1. */
   async byName(stamp: Detached): Promise<boolean> {
+    const { files: namesakes, isFullName } = this.#namesakesOf(stamp.file.name);
     const matches: DocumentFile[] = [];
-    for (const file of this.#namesakesOf(stamp.file.name).files)
+    for (const file of namesakes)
       if (await this.#isMatch(stamp, file)) matches.push(file);
     if (matches.length === 0) matches.push(...(await this.#matchingTwins(stamp)));
     const asked = matches.filter(isAsked);
-    for (const file of asked.length > 0 ? asked : matches.slice(0, 1)) this.#link(stamp, file);
+    for (const file of asked.length > 0 ? asked : matches.slice(0, 1))
+      this.#link(stamp, file, { isNamed: true, claimsDocument: isFullName });
     return matches.length > 0;
   }
 
   /** Rules 2 and 3. */
   async byHash(stamp: Detached): Promise<boolean> {
-    const { files: namesakes, isFullName } = this.#namesakesOf(stamp.file.name);
     const { file: stampFile, imprint } = stamp;
+    const { files: namesakes, isFullName } = this.#namesakesAsGiven(stampFile);
     let matches = imprint === null ? [] : await this.#searchWhole(imprint);
     if (matches.length === 0 && imprint !== null && !isFullName && !stamp.isSignature)
       matches = await this.#searchParts(imprint);
-    const match = matches.find((file) => isAsked(file) && !this.#matched.has(file)) ?? matches[0];
+    const nearest = nearestTo(stampFile, matches.some(isAsked) ? matches.filter(isAsked) : matches);
+    const match = nearest.find((file) => !this.#matched.has(file)) ?? nearest[0];
     if (isFullName) {
       const remarks: readonly Reason[] | undefined = match && [
         { code: 'OTHER_FILE_MATCHES', file: match.name },
       ];
-      for (const file of namesakes) addTo(this.links, file, { stampFile, remarks });
+      for (const file of namesakes) {
+        const claimsDocument = !matches.some(({ name }) => areNumberedNamesakes(name, file.name));
+        addTo(this.links, file, { stampFile, remarks, isNamed: true, claimsDocument });
+      }
     }
     if (match !== undefined && (!isFullName || isAsked(match))) this.#link(stamp, match);
     return isFullName || match !== undefined;
@@ -187,7 +207,7 @@ class Pairing {
     for (const { file: stampFile } of stamps) {
       const { files, isFullName } = this.#namesakesOf(stampFile.name);
       for (const file of isFullName ? files : [])
-        if (isAsked(file) && !this.links.has(file)) addTo(this.links, file, { stampFile });
+        if (isAsked(file) && !this.links.has(file)) addTo(this.links, file, { stampFile, isNamed: true });
     }
   }
 
@@ -208,7 +228,7 @@ class Pairing {
       ].filter(isDocument);
       const free = named.filter((file) => !this.#matched.has(file));
       const document = free.find(isAsked) ?? free[0];
-      if (document !== undefined) addTo(this.links, document, { stampFile });
+      if (document !== undefined) addTo(this.links, document, { stampFile, isNamed: true });
       else if (named[0] !== undefined) this.namedAfter.set(stampFile, named[0]);
     }
   }
@@ -216,7 +236,7 @@ class Pairing {
   /** A document that was renamed finds its token among the files that nobody asked about. */
   async withNeighbours(stampFiles: ReadonlySet<DocumentFile>): Promise<void> {
     const alone = this.#files.filter(
-      (file) => isAsked(file) && !this.#hasOwnLink(file) && !stampFiles.has(file),
+      (file) => isAsked(file) && !this.#isMatchedBeside(file) && !stampFiles.has(file),
     );
     if (alone.length === 0) return;
     const search = this.#digests.searchAmong(alone, 'whole');
@@ -244,7 +264,7 @@ class Pairing {
           !stampFiles.has(file) &&
           (isFullName || !this.links.has(file)),
       );
-      if (document !== undefined) addTo(this.links, document, { stampFile });
+      if (document !== undefined) addTo(this.links, document, { stampFile, isNamed: true });
     }
   }
 
@@ -265,7 +285,7 @@ class Pairing {
     const isStamped = new Map(stamps.map((stamp) => [stamp.file, stamp.hasStamps]));
     const bare = new Map<DocumentFile, Link[]>();
     const add = (document: DocumentFile, stampFile: DocumentFile): void => {
-      if (isStamped.get(stampFile) === false && !isFromOutside({ stampFile }, document, this.#folder))
+      if (isStamped.get(stampFile) === false && !isFromOtherZip({ stampFile }, document, this.#folder))
         addTo(bare, document, { stampFile });
     };
     for (const [document, links] of this.links) for (const { stampFile } of links) add(document, stampFile);
@@ -278,8 +298,16 @@ class Pairing {
     return bare;
   }
 
-  #hasOwnLink(file: DocumentFile): boolean {
-    return this.links.get(file)?.some((link) => !isFromOutside(link, file, this.#folder)) === true;
+  #isMatchedBeside(file: DocumentFile): boolean {
+    const links = this.links.get(file) ?? [];
+    return links.some((link) => link.isMatched === true && !isFromOutside(link, file, this.#folder));
+  }
+
+  /** The page numbers the second of two stamp files of one name, and their order must not decide the answer. */
+  #namesakesAsGiven(stampFile: DocumentFile): Namesakes<DocumentFile> {
+    const namesakes = this.#namesakesOf(stampFile.name);
+    const isRenamed = givenNameOf(stampFile) !== stampFile.name;
+    return isRenamed && namesakes.files.length === 0 ? this.#namesakesOf(givenNameOf(stampFile)) : namesakes;
   }
 
   /** Two suppliers' `invoice.txt` and `invoice.txt.tsr` are numbered as they arrive, so a token may bear the other's number. */
@@ -304,8 +332,12 @@ class Pairing {
     return (await unlessUnreadable(isSigned())) === true;
   }
 
-  #link({ file: stampFile, hasStamps }: Detached, document: DocumentFile): void {
-    addTo(this.links, document, { stampFile, isMatched: true });
+  #link(
+    { file: stampFile, hasStamps }: Detached,
+    document: DocumentFile,
+    naming: Pick<Link, 'isNamed' | 'claimsDocument'> = {},
+  ): void {
+    addTo(this.links, document, { stampFile, isMatched: true, ...naming });
     if (!hasStamps) return;
     this.#matched.add(document);
     for (const other of this.#namesakesOf(stampFile.name).files.filter((file) => file !== document))
