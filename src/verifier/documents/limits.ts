@@ -1,5 +1,7 @@
 /** The limits of the readers of documents. A PDF, and a document beside its token, may have any size. */
 
+import { MAX_TOKEN_BYTES } from '#evidence/token/envelope.js';
+
 /** Of signatures in one file, and of stamps. Each may cost a pass over the document. */
 export const MAX_SIGNATURES = 200;
 /** A CAdES file is held in memory with the document in it. */
@@ -19,6 +21,20 @@ export const PRINTED_LIMITS = { attachmentBytes: 10_000_000, doubtsFiles: 100 } 
 export const MAX_STAMPS_OF_PROOF = 1_000;
 /** How much of the files that nobody asked about is hashed, in search of a renamed document. */
 export const MAX_NEIGHBOUR_BYTES = 1_000_000_000;
+
+/** The decoder of hexadecimal is sealed, and takes seconds and hundreds of megabytes for a text of 10 MB. */
+const MAX_HEX_BYTES = 1_000_000;
+const LETTER_M = 0x4d;
+const SEQUENCE = 0x30;
+
+/** Whether a stamp file is too long to be tried as hexadecimal. In Base64 and PEM every token begins with an M, which is no such digit. */
+export function exceedsHexLimit(file: Uint8Array): boolean {
+  const isBinary = file[0] === SEQUENCE && (file[1] ?? 0) >= 0x80;
+  const isDecoded = file.length <= MAX_TOKEN_BYTES && !isBinary;
+  return isDecoded && file.length > MAX_HEX_BYTES && !file.includes(LETTER_M);
+}
+
+export const HEX_LIMIT = `${MAX_HEX_BYTES / 1e6} MB for a stamp in hexadecimal`;
 
 /** The message names the limit, such as "200 signatures". */
 export class LimitError extends Error {}

@@ -6,7 +6,7 @@ import { oids } from '#base/oids.js';
 import { decodedText, isPadding, MAX_TOKEN_BYTES, openEnvelope } from '#evidence/token/envelope.js';
 import { tokenFaults } from '#evidence/token/faults.js';
 import { readTstInfo, unlessMalformed } from '#evidence/token/tst-info.js';
-import { LimitError, MAX_CADES_BYTES } from './limits.js';
+import { exceedsHexLimit, HEX_LIMIT, LimitError, MAX_CADES_BYTES } from './limits.js';
 import { isCadesName, isPdfName, isTokenName } from './names.js';
 import { outcomeOfFault, outcomes } from './outcomes.js';
 import { latin1 } from './pdf/objects.js';
@@ -43,17 +43,24 @@ export async function readStampFile(name: string, source: ByteSource): Promise<S
   if (isToken)
     return source.size > MAX_TOKEN_BYTES
       ? { is: 'unreadable', outcome: outcomeOfFault(tokenFaults.tooLarge) }
-      : { is: 'token', bytes: await source.read(0, source.size) };
+      : { is: 'token', bytes: await readWhole(source) };
   if (source.size > MAX_CADES_BYTES) throw new LimitError(`${MAX_CADES_BYTES / 1e6} MB for CAdES`);
   if (!isSignedData(head) && source.size > MAX_TOKEN_BYTES)
     throw new LimitError(`${MAX_TOKEN_BYTES / 1e6} MB for CAdES as text`);
-  const file = await source.read(0, source.size);
+  const file = await readWhole(source);
   const bytes = isSignedData(file) ? file : decodedText(file);
   if (bytes === null || !isSignedData(bytes)) return { is: 'unreadable', outcome: outcomes.notCades };
   const data = readSignedData(bytes);
   if (data.contentType === oids.timeStampToken) return { is: 'token', bytes };
   const rest = bytes.subarray(data.bytes.length);
   return { is: 'cades', data, trailingBytes: rest.every(isPadding) ? 0 : rest.length };
+}
+
+/** @throws LimitError, ReadError */
+async function readWhole(source: ByteSource): Promise<Uint8Array> {
+  const file = await source.read(0, source.size);
+  if (exceedsHexLimit(file)) throw new LimitError(HEX_LIMIT);
+  return file;
 }
 
 /** People open such a file as a PDF, so an answer about anything but the PDF that their viewer shows would mislead them. */

@@ -5,9 +5,10 @@
 
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
-import { decodedText } from '#evidence/token/envelope.js';
+import { decodedText, MAX_TOKEN_BYTES } from '#evidence/token/envelope.js';
 import { isSignedData } from '#evidence/file-kinds.js';
 import { openFolder, type Folder } from '../documents/folder.js';
+import { exceedsHexLimit } from '../documents/limits.js';
 import { isSkippedName, PROOF_EXTENSION, withoutExtension } from '../documents/names.js';
 import { outcomes } from '../documents/outcomes.js';
 import { wordResult } from '../documents/output/result-words.js';
@@ -53,7 +54,7 @@ function documentName(name: string): string {
 
 /** A signature is read only under the name of one. Under that name a bare token is read too, but not a TSA's response. */
 export const endingOfToken = (token: Uint8Array): string =>
-  isSignedData(token) || isSignedData(decodedText(token) ?? token) ? '.p7s' : '.tsr';
+  isSignedData(token) || (token.length <= MAX_TOKEN_BYTES && !exceedsHexLimit(token) && isSignedData(decodedText(token) ?? token)) ? '.p7s' : '.tsr';
 
 /** For a file of which a check of the folder has nothing to say, such as a ZIP file that holds only system files. */
 export const resultWithoutStamp = async ({ name, bytes }: SentDocument): Promise<DocumentResult> =>

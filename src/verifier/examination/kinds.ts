@@ -5,6 +5,7 @@ import { exceedsBudget } from '#base/cbor/budget.js';
 import { pemContents, withoutArmour } from '#base/pem.js';
 import { textOf } from '#base/unicode.js';
 import {
+  evidenceKinds,
   isSignedData,
   looksLikeCborMap,
   looksLikeToken,
@@ -15,6 +16,7 @@ import { decodeSignedGenesis, GenesisError } from '#evidence/genesis.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import { crlsBeside } from '#evidence/validity/containers.js';
+import { exceedsHexLimit } from '../documents/limits.js';
 
 export type FileKind = EvidenceKind | 'genesis' | 'anchors' | 'roots' | 'certificate' | 'token' | 'unknown';
 
@@ -59,8 +61,17 @@ export function recognise(file: Uint8Array, isMeantAsEvidence = false): Recognis
   if (readAnchorsFile(bytes) !== null) return { kind: 'anchors', bytes };
   if (looksLikeCborMap(bytes) || bytes.length > MAX_TEXT_BYTES) return { kind: 'unknown', bytes };
   if (!isPdf && certificatesIn(file).length > 0) return { kind: 'roots', bytes: file };
-  if (looksLikeToken(file)) return { kind: 'token', bytes: file };
+  if (!exceedsHexLimit(file) && looksLikeToken(file)) return { kind: 'token', bytes: file };
   return { kind: isSignedData(bytes) ? 'certificate' : 'unknown', bytes };
+}
+
+/**
+ * For a file that can only support an answer, because it is named like evidence or was merely found. A certificate, a token or a genesis in
+ * it would change the question, so such contents are of no known kind, and the file is set aside.
+ */
+export function recogniseSupporting(file: Uint8Array): Recognised {
+  const found = recognise(file, true);
+  return evidenceKinds.some((kind) => kind === found.kind) ? found : { ...found, kind: 'unknown' };
 }
 
 /** The X.509 certificates of a PEM file, or the one of a DER file. */

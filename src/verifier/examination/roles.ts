@@ -4,6 +4,7 @@
  * 1. A PDF, a file that a token matches or is named after, and the file that the caller calls the document, are documents.
  * 2. A file that is named like evidence is evidence. If it does not verify, it is set aside.
  * 3. Any other file is evidence only if the whole file is, and a trusted TAA has signed it.
+ * 4. A file that is named like a genesis, and is not that of a trusted TAA, is set aside.
  *
  * Invariant: no choice of a name or of contents takes a stamped document out of the check. A document whose contents verify as evidence
  * keeps its result, and that evidence counts too.
@@ -19,6 +20,7 @@ import { isAsked, type Folder } from '../documents/folder.js';
 import { isGenesisName, isPdfName, isTokenName, namesakeFinder } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { pairFolder, type Pairs } from '../documents/pairing/pairs.js';
+import { hasPdfHeader } from '../documents/pdf/stamps.js';
 import { readBetween, withOpenFile, type DocumentFile } from '../documents/source.js';
 import type { FileEvidence } from './file-evidence.js';
 import { mayBeEvidence, recognise, type Recognised } from './kinds.js';
@@ -61,7 +63,8 @@ export async function sortFiles(
 
   const claimed = claimedDocuments(folder, pairs);
   const renamed: DocumentFile[] = [];
-  for (const file of filesOfUnknownRole(folder, pairs).filter((one) => one !== document)) {
+  const unknown = filesOfUnknownRole(folder, pairs).filter((one) => one !== document);
+  for (const file of unknown) {
     const found = await recogniseEvidenceIn(file);
     if (found === null) continue;
     if (!isTrusted) unread.push(file);
@@ -71,13 +74,35 @@ export async function sortFiles(
         : evidence.isSigned(found.bytes) && (await add(file));
     if (isVerified && !claimed.has(file)) renamed.push(file);
   }
-  const skipped = new Set([...folder.skipped, ...renamed]);
+  const geneses = isTrusted ? await setAsideGeneses(unknown.filter((file) => isGenesisName(file.name) && !renamed.includes(file)), pairs, evidence) : [];
+  const skipped = new Set([...folder.skipped, ...renamed, ...geneses]);
   return {
-    folder: { ...folder, pairs, skipped, evidence: [...folder.evidence, ...renamed] },
+    folder: { ...folder, pairs, skipped, evidence: [...folder.evidence, ...renamed, ...geneses] },
     renamed,
     unread,
     summaries,
   };
+}
+
+/** Rule 4. @returns the files that are no documents */
+async function setAsideGeneses(
+  files: readonly DocumentFile[],
+  { links }: Pairs,
+  { refused }: FileEvidence,
+): Promise<readonly DocumentFile[]> {
+  const setAside: DocumentFile[] = [];
+  for (const file of files) {
+    if (links.has(file) || (await unlessUnreadable(withOpenFile(file, hasPdfHeader))) === true) continue;
+    const isGenesis = (await recogniseEvidenceIn(file))?.kind === 'genesis';
+    refused.set(
+      file.name,
+      isGenesis
+        ? { reason: 'it is the genesis of a TAA that this check does not trust', isPartlyUsed: false }
+        : { reason: 'it cannot be read as a genesis', isPartlyUsed: false, isUnreadable: true },
+    );
+    setAside.push(file);
+  }
+  return setAside;
 }
 
 /** Rule 1. */

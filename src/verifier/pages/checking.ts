@@ -17,7 +17,7 @@ import { examineDocuments, recordExamination } from '../examination/documents.js
 import { FileEvidence, type ListFinder } from '../examination/file-evidence.js';
 import type { PageFile } from './given-files.js';
 import { genesesIn, type BuiltIn } from './outcome.js';
-import type { TrustedGenesis } from './trust.js';
+import { foreignGeneses, type TrustedGenesis } from './trust.js';
 
 export interface OpenedPage {
   readonly trusted: readonly VerifiedGenesis[];
@@ -80,7 +80,8 @@ export async function checkOnPage({
     chosen.map(({ name }) => systemFolderAround(name)).filter((name) => name !== null),
   );
   // As with `taactl check --genesis`, the file that names a TAA needs no stamp.
-  const namesTaa = ({ kind, name }: PageFile): boolean => kind === 'genesis' && isGenesisName(name);
+  const foreign = new Set(trusted.length === 0 ? [] : foreignGeneses(files, trusted));
+  const namesTaa = (file: PageFile): boolean => file.kind === 'genesis' && isGenesisName(file.name) && !foreign.has(file);
   const folder = await openFolder(
     files.map((file) => (namesTaa(file) ? { ...file, isNeighbour: true } : file)),
   );

@@ -6,7 +6,7 @@ import { looksLikeCborMap } from '#evidence/file-kinds.js';
 import { openEnvelope } from '#evidence/token/envelope.js';
 import { tokenFaults, type TokenFault } from '#evidence/token/faults.js';
 import { openFolder } from '../documents/folder.js';
-import { baseName, isPdfName, kindByName } from '../documents/names.js';
+import { baseName, isEvidenceName, isPdfName, kindByName } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { pairFolder } from '../documents/pairing/pairs.js';
 import {
@@ -45,6 +45,7 @@ const ofDocuments: readonly TokenFault[] = [
 export const recogniseOnPage = (file: Uint8Array): GivenFile => recogniseNamed('', file);
 
 function recogniseNamed(name: string, file: Uint8Array): GivenFile {
+  if (isEvidenceName(name)) return recogniseSupporting(file);
   if (file.length <= MAX_STATUS_BYTES && isStatusFile(file)) return { kind: 'status', bytes: file };
   const found = recognise(file, kindByName(name) !== null || /\.(p7m|anchors)$/i.test(name));
   const opened = found.kind === 'token' ? openEnvelope(file) : null;

@@ -35,7 +35,7 @@ import {
 } from '../examination/audits.js';
 import { rootsIn, type FileKind as RecognisedKind } from '../examination/kinds.js';
 import { verifyStatus, type VerifiedStatus } from './status.js';
-import { trustBuiltIn, trustTyped, type TrustedGeneses, type TrustedGenesis } from './trust.js';
+import { foreignGeneses, trustBuiltIn, trustTyped, type TrustedGeneses, type TrustedGenesis } from './trust.js';
 
 export type FileKind =
   | RecognisedKind
@@ -187,7 +187,7 @@ export function findSubject({
 function findTrust({ builtIn, files, published }: VerifyRequest): TrustedGeneses | NoAnswer {
   const own = genesesIn(builtIn);
   const given = ofKind(files, 'genesis');
-  if (own.length > 0) return trustBuiltIn(own, given);
+  if (own.length > 0) return trustBuiltIn(own);
   const damaged = files.filter(({ name }) => isGenesisName(name ?? ''));
   return given.length === 0 && damaged.length > 0
     ? lacking('readableGenesis', damaged)
@@ -307,7 +307,22 @@ function examinePrinted(
 
 type ExaminedFile = AuditFile & { readonly given: GivenFile };
 
+/** The genesis of another TAA is set aside. If the files then give no answer, they are probably of that TAA, and the page says so. */
 function examineFiles(
+  request: VerifyRequest,
+  taas: TrustedGeneses,
+  asked: Asked | null,
+  now: TaiNs,
+): VerifyOutcome {
+  const outcome = examineWithTrust(request, taas, asked, now);
+  const foreign = foreignGeneses(request.files, taas);
+  if (foreign.length === 0) return outcome;
+  const isAnswered = 'setAside' in outcome && !(outcome.is === 'token' && outcome.verdict === null);
+  if (isAnswered) return { ...outcome, setAside: [...outcome.setAside, ...foreign] };
+  return lacking(genesesIn(request.builtIn).length > 0 ? 'ownGenesis' : 'fingerprints', foreign);
+}
+
+function examineWithTrust(
   request: VerifyRequest,
   taas: TrustedGeneses,
   asked: Asked | null,

@@ -1,5 +1,6 @@
 /** Decides which TAAs the page trusts: those that are built in, or else those whose fingerprints the visitor has typed. */
 
+import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import {
   hashGenesisFile,
@@ -36,14 +37,18 @@ function fingerprintOf(file: Uint8Array): string {
   }
 }
 
-/** The page trusts no other TAA. @param given the genesis files among the visitor's files */
-export function trustBuiltIn(
-  builtIn: readonly Uint8Array[],
-  given: readonly GivenFile[],
-): TrustedGeneses | NoAnswer {
+/** The geneses of other TAAs among the visitor's files. Any sender can enclose one, so they are set aside, and end no check. */
+export function foreignGeneses<File extends GivenFile>(
+  files: readonly File[],
+  trusted: readonly VerifiedGenesis[],
+): readonly File[] {
+  const own = trusted.map(({ hash }) => hexOf(hash));
+  return files.filter(({ kind, bytes }) => kind === 'genesis' && !own.includes(fingerprintOf(bytes)));
+}
+
+/** The page trusts no other TAA. */
+export function trustBuiltIn(builtIn: readonly Uint8Array[]): TrustedGeneses | NoAnswer {
   const own = builtIn.map(fingerprintOf);
-  const foreign = given.filter(({ bytes }) => !own.includes(fingerprintOf(bytes)));
-  if (foreign.length > 0) return lacking('ownGenesis', foreign);
   const pinnedBy = new Set(own).size === 1 ? 'page' : 'pageOfSeveral';
   const files = builtIn.map((bytes): GivenFile => ({ kind: 'genesis', bytes }));
   return trustNamed(files, own, () => pinnedBy);
@@ -67,16 +72,17 @@ function trustNamed(
   const isSeveral = new Set(files.map(({ bytes }) => fingerprintOf(bytes))).size > 1;
   const named: NamedGenesis[] = [];
   const unnamed: GivenFile[] = [];
+  let refusal: NoAnswer | undefined;
   for (const file of files) {
     const result = verifyNamedGenesis(file.bytes, fingerprints, nodeVerifier);
     if (result.ok) named.push(result);
     else if (result.code === 'OTHER_GENESIS' && (isSeveral || fingerprints.length === 0)) unnamed.push(file);
-    else return { is: 'refused', codes: [result.code], message: result.message, files: namesOf([file]) };
+    else refusal ??= { is: 'refused', codes: [result.code], message: result.message, files: namesOf([file]) };
   }
-  if (unnamed.length > 0) return lacking(isSeveral ? 'fingerprints' : 'fingerprint', unnamed);
   const [first, ...further] = distinctGeneses(named).map((one) => ({ ...one, pinnedBy: pinOf(one) }));
   const found = named.flatMap(({ fingerprint, fileHash }) => [fingerprint, fileHash]);
   // A fingerprint without its genesis means a further TAA, which could object.
-  if (first === undefined || !fingerprints.every((one) => found.includes(one))) return lacking('genesis');
-  return [first, ...further];
+  if (first !== undefined && fingerprints.every((one) => found.includes(one))) return [first, ...further];
+  if (refusal !== undefined) return refusal;
+  return unnamed.length > 0 ? lacking(isSeveral ? 'fingerprints' : 'fingerprint', unnamed) : lacking('genesis');
 }

@@ -3,11 +3,12 @@
  * one.
  */
 
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { bytesOf, equalBytes } from '#base/bytes.js';
 import { CborError } from '#base/cbor.js';
 import { DerError } from '#base/der.js';
+import { messageOf } from '#base/thrown.js';
 import { CertificateError, type Certificate } from '#base/x509.js';
 import { CmsError, readSignedData } from '#evidence/certificate/cms.js';
 import { decodeStatement, StatementError, type TimeAuditStatement } from '#evidence/certificate/statement.js';
@@ -15,7 +16,7 @@ import { isSignedData } from '#evidence/file-kinds.js';
 import { readAnchorsFile, type ProvingAnchor } from '#evidence/moment/anchors.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
 import { readFileOf } from '#operations/operator/trust.js';
-import { usageError } from '#operations/cluster-client/errors.js';
+import { CliError, usageError } from '#operations/cluster-client/errors.js';
 import { unarmoured } from '#verifier/examination/kinds.js';
 
 export { isBracket } from '#evidence/file-kinds.js';
@@ -38,14 +39,37 @@ export const isPdf = (bytes: Uint8Array): boolean =>
 export const readEvidenceFile = (file: string, flag = 'FILE'): Uint8Array =>
   unarmoured(readFileOf(flag, file), true);
 
-/** The contents of --anchors, or else of NAME.anchors beside the evidence; null if there is no such file. */
+/** Why a file that was merely found must not be opened; null if it may. Opening a named pipe would wait for a writer. */
+export function findProblemBeside(file: string): string | null {
+  try {
+    return statSync(file).isFile() ? null : 'it is not a regular file';
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+/**
+ * The contents of --anchors, or else of NAME.anchors beside the evidence; null if there is no such file.
+ * @param warn is told of each file beside the evidence that cannot be read, and that is set aside
+ */
 export function anchorsOf(
   evidence: readonly string[],
   option: string | undefined,
+  warn: (message: string) => void,
 ): readonly ProvingAnchor[] | null {
+  if (option !== undefined) return readAnchors(option);
   const beside = new Set(evidence.map((file) => join(parse(file).dir, `${parse(file).name}.anchors`)));
-  const files = option === undefined ? [...beside].filter((file) => existsSync(file)) : [option];
-  return files.length === 0 ? null : files.flatMap(readAnchors);
+  const found: (readonly ProvingAnchor[])[] = [];
+  for (const file of [...beside].filter((one) => existsSync(one)))
+    try {
+      const problem = findProblemBeside(file);
+      if (problem === null) found.push(readAnchors(file));
+      else warn(`set aside: ${file}: ${problem}`);
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+      warn(`set aside: ${error.message}`);
+    }
+  return found.length === 0 ? null : found.flat();
 }
 
 function readAnchors(file: string): readonly ProvingAnchor[] {

@@ -1,21 +1,25 @@
 /** Collects the files of `taactl cert verify`: the arguments, those that flags name, and those that `cert get` wrote beside them. */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
 import { isSignedData } from '#evidence/file-kinds.js';
 import { openMomentFile } from '#evidence/moment/files.js';
+import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import { isDeviceId } from '#operations/cluster-client/device-lookup.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
-import { kindByName } from '#verifier/documents/names.js';
+import { NamedFileError, readNamedFile } from '#platform/files/named-file.js';
+import { isEvidenceName, kindByName } from '#verifier/documents/names.js';
 import { listAttachments, type AuditFile } from '#verifier/examination/audits.js';
-import { recognise, unarmoured } from '#verifier/examination/kinds.js';
-import { NO_EVIDENCE, readInputToVerify } from './files.js';
+import { recognise, recogniseSupporting, unarmoured } from '#verifier/examination/kinds.js';
+import { findProblemBeside, NO_EVIDENCE, readInputToVerify } from './files.js';
 import type { PrintedInput } from './printed.js';
 
 export interface GivenFile extends AuditFile {
   readonly name: string;
   readonly origin: 'argument' | 'beside' | 'attachment';
+  /** Why the file could not be read. It then has no bytes, and is set aside. */
+  readonly problem?: string;
 }
 
 interface FileFlags {
@@ -25,7 +29,8 @@ interface FileFlags {
 }
 
 /** @throws CliError usage, with what is wrong with a file that holds no readable evidence */
-export function refuseUnreadable({ name, isDemanded }: GivenFile): never {
+export function refuseUnreadable({ name, isDemanded, problem }: GivenFile): never {
+  if (problem !== undefined) throw usageError(`${name}: ${problem}`);
   const expected = isDemanded === true ? 'doubts' : kindByName(name);
   if (expected === 'doubts')
     throw usageError(
@@ -39,8 +44,33 @@ export function refuseUnreadable({ name, isDemanded }: GivenFile): never {
   throw usageError(`FILE: ${name} ${NO_EVIDENCE}`);
 }
 
-function readGiven(name: string, origin: GivenFile['origin'], flag = 'FILE'): GivenFile {
-  const file = readFileOf(flag, name);
+const EVIDENCE_FILE = { name: 'a file of evidence', most: MAX_PROOF_BYTES };
+
+/** @param isAlone it is the only argument, and so the subject, whatever its name @throws CliError usage if it cannot be opened */
+export function readArgument(name: string, isAlone = false): GivenFile {
+  if (!isEvidenceName(name)) return recogniseGiven(name, readFileOf('FILE', name));
+  return isAlone ? recogniseGiven(name, readFileOf('FILE', name, EVIDENCE_FILE)) : readSupporting(name, 'argument');
+}
+
+/** The sender chooses what such a file holds, and `*` brings it to the command. So only a mistyped name ends the command. */
+function readSupporting(name: string, origin: 'argument' | 'beside'): GivenFile {
+  const unread = (problem: string): GivenFile => ({ name, origin, kind: 'unknown', bytes: new Uint8Array(0), problem });
+  const problem = origin === 'beside' ? findProblemBeside(name) : null;
+  if (problem !== null) return unread(problem);
+  try {
+    return { name, origin, ...recogniseSupporting(new Uint8Array(readNamedFile(name, EVIDENCE_FILE))) };
+  } catch (cause) {
+    if (!(cause instanceof NamedFileError)) throw cause;
+    const isMistyped = cause.code === 'ENOENT' && lstatSync(name, { throwIfNoEntry: false }) === undefined;
+    if (isMistyped) throw usageError(`FILE: ${cause.message}`, { cause });
+    return unread(`it ${cause.problem}`);
+  }
+}
+
+const readBeside = (name: string): GivenFile => readSupporting(name, 'beside');
+
+function recogniseGiven(name: string, file: Uint8Array): GivenFile {
+  const origin = 'argument';
   const { kind, bytes } = recognise(file, true);
   // A certificate that is damaged must be reported as that, and not as the token that it then resembles.
   const isCertificate = kind === 'token' && isSignedData(unarmoured(file, true));
@@ -55,7 +85,7 @@ export function collectFiles(
   flags: FileFlags,
   printed: PrintedInput | null,
 ): readonly GivenFile[] {
-  const given = named.filter((name) => name !== printed?.file).map((name) => readGiven(name, 'argument'));
+  const given = named.filter((name) => name !== printed?.file).map((name) => readArgument(name, named.length === 1));
   const audits = printed === null ? withReceipt(given, flags.receipt) : [...attachedFiles(printed), ...given];
   const all = [...audits, ...filesBeside(named, flags.token !== undefined)];
   if (flags.doubts !== undefined) all.push(readDemandedDoubts(flags.doubts));
@@ -64,7 +94,7 @@ export function collectFiles(
 
 /** A sound file of another kind, such as a bracket, would verify, and an older doubts file beside the evidence would then decide. */
 function readDemandedDoubts(name: string): GivenFile {
-  const file = { ...readGiven(name, 'argument', '--doubts'), isDemanded: true };
+  const file = { ...recogniseGiven(name, readFileOf('--doubts', name, EVIDENCE_FILE)), isDemanded: true };
   // The examination says what is wrong with a file of no known kind.
   if (!['doubts', 'evidence', 'proof', 'unknown'].includes(file.kind)) refuseUnreadable(file);
   return file;
@@ -75,7 +105,8 @@ const attachedFiles = (printed: PrintedInput): readonly GivenFile[] =>
 
 /** With --receipt, the first file that is no supporting file supplies the certificate, even if it is a receipt itself. */
 function withReceipt(files: readonly GivenFile[], receiptName: string | undefined): readonly GivenFile[] {
-  const subject = files.find(({ kind }) => !['doubts', 'evidence', 'proof', 'lists'].includes(kind));
+  const others = files.filter(({ kind }) => !['doubts', 'evidence', 'proof', 'lists'].includes(kind));
+  const subject = others.find(({ kind, name }) => kind !== 'unknown' || !isEvidenceName(name)) ?? others[0];
   if (receiptName === undefined || subject === undefined || ['bracket', 'supplement'].includes(subject.kind))
     return files;
   const { certificate, receipt } = readInputToVerify(subject.name, receiptName);
@@ -98,9 +129,9 @@ function filesBeside(named: readonly string[], isAboutToken: boolean): readonly 
     brackets
       .map((file) => file.replace(/bracket$/, ending))
       .filter((file) => existsSync(file) && isNew(file))
-      .map((file) => readGiven(file, 'beside'));
+      .map(readBeside);
   return [
-    ...brackets.filter(isNew).map((file) => readGiven(file, 'beside')),
+    ...brackets.filter(isNew).map(readBeside),
     ...withEnding('supplement'),
     ...(isAboutToken ? withEnding('tokens') : []),
   ];
@@ -130,5 +161,5 @@ function doubtsBeside(files: readonly GivenFile[]): readonly GivenFile[] {
     .map(({ name }) => parse(name))
     .flatMap(({ dir, name }) => ['doubts', 'new.doubts'].map((ending) => join(dir, `${name}.${ending}`)))
     .filter((name) => existsSync(name) && !files.some((file) => resolve(file.name) === resolve(name)));
-  return [...new Set(names)].map((name) => readGiven(name, 'beside', '--doubts'));
+  return [...new Set(names)].map(readBeside);
 }

@@ -13,10 +13,11 @@ import {
 } from '#verifier/documents/output/printed-messages.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { isAudit } from '#verifier/examination/audits.js';
-import { recognise } from '#verifier/examination/kinds.js';
+import { isEvidenceName } from '#verifier/documents/names.js';
 import type { Language } from '#base/language.js';
 import type { Json } from '../../../shared/output/output.js';
 import { isPdf } from './files.js';
+import { readArgument } from './given-files.js';
 import type { TerminalAnswer } from './moment-text.js';
 
 export interface PrintedInput extends PrintedEvidence {
@@ -56,7 +57,7 @@ export async function readPrintedInput(
   named: readonly string[],
   { receipt, at, token, language }: PrintedFlags,
 ): Promise<PrintedInput | null> {
-  const file = named.find((name) => isPdf(readFileOf('FILE', name)));
+  const file = named.find(isPrinted);
   if (file === undefined) return null;
   const { readPrintedCertificate } = await import('#verifier/documents/printed-certificate.js');
   const source = bytesSource(readFileOf('FILE', file));
@@ -72,10 +73,12 @@ export async function readPrintedInput(
   return { ...evidence, file, isStamped };
 }
 
+/** A PDF that is named like evidence is set aside. */
+const isPrinted = (name: string): boolean => !isEvidenceName(name) && isPdf(readFileOf('FILE', name));
+
 function asksOwnQuestion(name: string): boolean {
-  const bytes = readFileOf('FILE', name);
-  const found = recognise(bytes, true);
-  return isPdf(bytes) || found.kind === 'certificate' || isAudit(found);
+  const found = readArgument(name);
+  return isPrinted(name) || found.kind === 'certificate' || isAudit(found);
 }
 
 const stampLine: Line = {

@@ -17,6 +17,7 @@ import { readToken } from '#evidence/time-stamp-token.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import { fileKinds } from '#platform/files/named-file.js';
+import { exceedsHexLimit, HEX_LIMIT } from '#verifier/documents/limits.js';
 import { namesakeFinder } from '#verifier/documents/names.js';
 import { aboutAttachments } from '#verifier/documents/output/printed-messages.js';
 import {
@@ -149,7 +150,7 @@ export const verifyCommand = command(
     const withAnchors = files.filter(({ kind }) => kind !== 'doubts').map(({ name }) => name);
     const outside = {
       roots: flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots),
-      anchors: asked && anchorsOf(withAnchors, flags.anchors),
+      anchors: asked && anchorsOf(withAnchors, flags.anchors, warnerOf(session)),
     };
     const now = taiFromDate(Date.now());
     const examination = examineAudits(new TaaPools([trusted], nodeVerifier, now), files, asked);
@@ -166,9 +167,15 @@ export function momentFromFlags({
   readonly at?: string | undefined;
   readonly token?: string | undefined;
 }): Asked | null {
-  // Use the size limit of a document, so that a whole PDF given by mistake is recognised as one.
-  if (token !== undefined) return { token: readFileOf('--token', token, fileKinds.document) };
+  if (token !== undefined) return { token: readTokenFile(token) };
   return at === undefined ? null : parseTypedMoment(at, (text) => parseInstant('--at', text));
+}
+
+function readTokenFile(name: string): Uint8Array {
+  // Use the size limit of a document, so that a whole PDF given by mistake is recognised as one.
+  const file = readFileOf('--token', name, fileKinds.document);
+  if (exceedsHexLimit(file)) throw usageError(`--token: ${name} exceeds the limit of ${HEX_LIMIT}; give the token as binary`);
+  return file;
 }
 
 /** @throws CliError usage if the files do not go with the flags */
@@ -235,14 +242,14 @@ function detailsOfFiles(
     ...fileLines(namesOf(further), namesOf(listed.filter(suppliesDoubts))),
     ...setAside
       .filter((one) => one !== unreplaced)
-      .map(({ file, refusal }) => setAsideLine(file.name, refusal.message)),
+      .map(({ file, refusal }) => setAsideLine(file.name, file.problem ?? refusal.message)),
   ];
   const document = {
     ...(printed && { attachedTo: printedJson(printed) }),
     usedEvidence: namesOf(used),
     refusedEvidence: setAside.map(({ file, refusal, isPartlyUsed }) => ({
       file: file.name,
-      reason: refusal.message,
+      reason: file.problem ?? refusal.message,
       isPartlyUsed,
     })),
   };

@@ -1,16 +1,19 @@
 /** Finds the geneses of the TAAs that the reader of `taactl check` has named, by files or by fingerprints. */
 
 import { nodeVerifier } from '#base/crypto.js';
-import { verifyNamedGenesis } from '#evidence/fingerprint.js';
+import { verifyNamedGenesis, type NamedGenesis } from '#evidence/fingerprint.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { distinctGeneses } from '#evidence/proof/taa-pools.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf, readGenesisFile, readNamedGenesis } from '#operations/operator/trust.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { isGenesisName } from '#verifier/documents/names.js';
+import { unlessUnreadable } from '#verifier/documents/outcomes.js';
+import { withOpenFile, type DocumentFile } from '#verifier/documents/source.js';
 import { genesisIn, parseGenesisHash } from '../../cli/named-taa.js';
 import { resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { genesesInFolders, isFolder } from './copied-folder.js';
+import { diskFile } from './document-files.js';
 
 export interface GenesisFlags extends Omit<GlobalFlags, 'genesis'> {
   readonly genesis?: readonly string[] | undefined;
@@ -41,14 +44,14 @@ export const globalFlagsOf = (flags: GenesisFlags): GlobalFlags => ({
 
 /**
  * Flags on the command line replace the genesis of the environment or the context.
- * @param documents the paths of the files to check, among which the sender may have put a genesis
+ * @param documents the files to check, among which the sender may have put a genesis
  * @throws CliError
  */
-export function findNamedTaas(
+export async function findNamedTaas(
   flags: GenesisFlags,
   session: Session,
-  documents: readonly string[],
-): NamedTaas {
+  documents: readonly DocumentFile[],
+): Promise<NamedTaas> {
   const own = flags.genesis ?? [resolveFlags(globalFlagsOf(flags), session).genesis ?? []].flat();
   if (flags.genesisHash === undefined)
     return { geneses: distinctGeneses(own.map(readGenesisFile)), paths: own, missing: [] };
@@ -56,32 +59,35 @@ export function findNamedTaas(
   // Each genesis that a flag brings must be named. Of the others, only the named ones are taken.
   const brought = [...(flags.genesis ?? []), ...(flags.dataDir ?? []).map(genesisIn)];
   for (const path of brought) readNamedGenesis(path, fingerprints);
+  const found: { readonly path: string; readonly genesis: NamedGenesis }[] = [];
+  const consider = (path: string, bytes: Uint8Array | undefined): void => {
+    const genesis = bytes && verifyNamedGenesis(bytes, fingerprints, nodeVerifier);
+    if (genesis?.ok === true) found.push({ path, genesis });
+  };
+  for (const path of [...brought, ...own]) consider(path, readFileOf('--genesis-hash', path, fileKinds.genesis));
   const enclosed = [
-    ...documents.filter(isGenesisName),
-    ...genesesInFolders(flags.evidence?.filter(isFolder) ?? []),
+    ...documents.filter(({ name }) => isGenesisName(name)),
+    ...genesesInFolders(flags.evidence?.filter(isFolder) ?? []).map(diskFile),
   ];
-  const candidates = [...brought, ...own, ...enclosed].map((path) => ({
-    path,
-    bytes: readFileOf('--genesis-hash', path, fileKinds.genesis),
-  }));
+  for (const file of enclosed) consider(file.name, await readEnclosed(file));
   const geneses: VerifiedGenesis[] = [];
-  const paths: string[] = [];
   const missing: string[] = [];
   for (const fingerprint of fingerprints) {
-    const before = geneses.length;
-    for (const { path, bytes } of candidates) {
-      const named = verifyNamedGenesis(bytes, [fingerprint], nodeVerifier);
-      if (!named.ok) continue;
-      geneses.push(named);
-      paths.push(path);
-    }
-    if (geneses.length > before) continue;
-    if (flags.evidence?.some(isAddress) !== true)
-      throw usageError(noGenesisWith(fingerprint, enclosed) + OR_ADDRESS);
-    missing.push(fingerprint);
+    const named = found.find(({ genesis }) => [genesis.fingerprint, genesis.fileHash].includes(fingerprint));
+    if (named !== undefined) geneses.push(named.genesis);
+    else if (flags.evidence?.some(isAddress) === true) missing.push(fingerprint);
+    else throw usageError(noGenesisWith(fingerprint, enclosed.map(({ name }) => name)) + OR_ADDRESS);
   }
-  return { geneses: distinctGeneses(geneses), paths, missing };
+  return { geneses: distinctGeneses(geneses), paths: found.map(({ path }) => path), missing };
 }
+
+/** Undefined if the file cannot be read, or is too large. The reader has not named it, so it must not end the check. */
+const readEnclosed = (file: DocumentFile): Promise<Uint8Array | undefined> =>
+  unlessUnreadable(
+    withOpenFile(file, async (source) =>
+      source.size > fileKinds.genesis.most ? undefined : await source.read(0, source.size),
+    ),
+  );
 
 export const noGenesisWith = (fingerprint: string, enclosed: readonly string[]): string =>
   enclosed.length === 0

@@ -127,11 +127,7 @@ export const checkCommand = command(
     setFlagsFromString('--semi-space-growth-factor=1');
     const ownFolders = [dataCacheFolder(session.environment) ?? [], flags.evidence ?? []].flat();
     const { files, skippedFolders } = documentFiles(paths, ownFolders);
-    const named = findNamedTaas(
-      flags,
-      session,
-      files.filter(isAsked).map(({ name }) => name),
-    );
+    const named = await findNamedTaas(flags, session, files.filter(isAsked));
     // The files that flags name may lie among the documents, and need no stamp.
     const ofFlags = new Set(
       [...named.paths, report, csvFile, flags.tsaRoots, ...(flags.evidence ?? [])].map(

@@ -26,8 +26,8 @@ export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
     'このタイムスタンプのファイルは、文書にも証明ファイルにも対応していません。文書と一緒に受け取ったファイルに差し替えてください。',
   ),
   documentMissing: bilingual(
-    'This stamp is for none of these documents. Add its document, or remove this file.',
-    'このタイムスタンプに対応する文書がありません。その文書を追加するか、このファイルを外してください。',
+    'This stamp counts for none of these documents. Add its document, or remove this file.',
+    'このタイムスタンプは、どの文書の判定にも使っていません。対象の文書を追加するか、このファイルを外してください。',
   ),
   documentUnreadable: bilingual(
     'Add this file again. If it still cannot be read, get it again from its sender.',
