@@ -15,7 +15,7 @@ import {
   type PrintedFault,
 } from '../documents/printed-certificate.js';
 import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
-import { rootsIn, recognise } from '../examination/kinds.js';
+import { rootsIn, recognise, recogniseSupporting } from '../examination/kinds.js';
 import { claimedDocuments } from '../examination/roles.js';
 import { mayBeDocument, findSubject, type FileKind, type GivenFile } from './outcome.js';
 import { isStatusFile } from './status.js';

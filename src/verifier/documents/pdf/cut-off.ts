@@ -7,7 +7,7 @@ import { hasPdfHeader } from './stamps.js';
 /** Viewers look at the last 1,024 bytes, but mail and print programs pad a whole PDF with more than that. */
 const TAIL_BYTES = 65_536;
 /** What a further revision, or the rest of a linearised PDF, begins with. */
-const REVISION = /\d[\s\0]obj|xref/;
+const REVISION = /^%%EOF[\s\0]*\d|\d[\s\0]obj|xref/;
 
 /** False for any file that is no PDF. @throws ReadError */
 export async function isCutOff(source: ByteSource): Promise<boolean> {
