@@ -248,7 +248,8 @@ test('a range that leaves out more than the /Contents string gets no yes, althou
       await answerFor(0, 4_101),
       await answerFor(0, 4_100, '/Subjects'),
     ],
-    ['yes', 'altered', 'altered', 'noStamp'],
+    // The last file has no stamp, and like the others no end.
+    ['yes', 'altered', 'altered', 'unreadable'],
   );
   t.is(await answerFor(9, 4_100, '/Contents', 0), 'altered');
 });

@@ -158,11 +158,12 @@ test('a pinned page trusts only its own geneses, and any other page needs the fi
     const record = await onPage(tsa, { ...files, ...given }, builtIn, typed);
     return typeof record === 'string' ? record : `${record.documents[0]?.answer} of ${record.geneses.length}`;
   };
-  t.is(await outcomeOf(geneses, { genesis: geneses.old }), 'This page trusts another TAA');
+  t.is(await outcomeOf(geneses, { genesis: geneses.old }), 'notShown of 1');
   t.is(await outcomeOf({}, { genesis: geneses.old }), 'notShown of 1');
   t.is(await outcomeOf(geneses, { genesis: [geneses.new, geneses.old] }), 'yes of 2');
-  for (const typed of ['', old, next])
-    t.is(await outcomeOf(geneses, {}, typed), 'Type the fingerprint of each TAA');
+  t.is(await outcomeOf(geneses, {}), 'Type the fingerprint of each TAA');
+  t.is(await outcomeOf(geneses, {}, old), 'notShown of 1');
+  t.is(await outcomeOf(geneses, {}, next), 'yes of 1');
   t.is(await outcomeOf(geneses, {}, `${next.toUpperCase()}, ${old}`), 'yes of 2');
   t.is(await outcomeOf(geneses, {}, `${old} ${next.slice(1)}`), 'The fingerprint is not understood');
   t.is(await outcomeOf({ old: geneses.old }, {}, `${old} ${next}`), 'The genesis is missing');

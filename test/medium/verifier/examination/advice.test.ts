@@ -48,7 +48,7 @@ test('with the token forgotten, cut off or wrong, the page names the token, and 
     [{}, /^a\.txt: Add the stamp file/m],
     [{ 'a.tsr': token.subarray(0, 300) }, /^a\.tsr: This stamp file is empty, cut off/m],
     [{ 'a.tsr': tokenOver(second) }, /^a\.tsr: This stamp file fits neither/m],
-    [{ 'b.tsr': tokenOver(second) }, /^a\.txt: Add the stamp file[^]*^b\.tsr: This stamp is for none/m],
+    [{ 'b.tsr': tokenOver(second) }, /^a\.txt: Add the stamp file[^]*^b\.tsr: This stamp counts for none/m],
   ] as const;
   for (const [files, advice] of cases) {
     const lead = await leadOf(reader, { 'a.txt': invoice, 'a.txt.proof': proof, ...files });

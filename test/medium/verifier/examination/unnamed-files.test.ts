@@ -80,7 +80,8 @@ test.serial('check answers beside any file that is named like a genesis or like 
     if (['a PDF', 'a token', 'a folder'].includes(what)) continue;
     t.is(code, 0, what);
     const refused = json()['refusedEvidence'] as unknown as readonly { readonly file: string }[];
-    t.true(refused.some(({ file }) => file === join(folder, 'x.genesis')), what);
+    const named = [...refused.map(({ file }) => file), ...(json()['usedEvidence'] as unknown as readonly string[])];
+    t.true(named.includes(join(folder, 'x.genesis')), what);
   }
 });
 

@@ -131,7 +131,8 @@ test('the SHA-256 of the genesis file is accepted and explained, and that of any
   for (const file of [other, first])
     t.like(findingOf([genesis, first], { published: hexOf(sha256(file)) }), { codes: ['OTHER_GENESIS'] });
   const withBoth = (published: string) => findingOf([bytesOf('%PDF-1.7'), genesis, other], { published });
-  t.like(withBoth(fileHash), { trusted: { length: 0 }, distrust: { lack: 'fingerprints' } });
+  t.like(withBoth(''), { trusted: { length: 0 }, distrust: { lack: 'fingerprints' } });
+  t.like(withBoth(fileHash), { trusted: { length: 1 }, distrust: undefined });
   const both = withBoth(`${fingerprint} ${hexOf(sha256(other))}`);
   const trusted = both.is === 'documents' ? both.trusted : [];
   t.deepEqual(
@@ -151,8 +152,8 @@ test('a page with a genesis needs no other, and trusts no other', (t) => {
   t.like(on(genesis.subarray(9), first), { codes: ['GENESIS_MALFORMED'] });
   t.like(on(other, first, genesis), { is: 'lacking', lack: 'ownGenesis' });
   t.like(on(other, bytesOf('%PDF-1.7'), genesis), {
-    trusted: { length: 0 },
-    distrust: { lack: 'ownGenesis' },
+    trusted: { length: 1 },
+    distrust: undefined,
   });
 });
 

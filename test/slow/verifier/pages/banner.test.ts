@@ -220,7 +220,7 @@ test.serial('the banner names a wrong or missing proof file, and says whom to as
   }
   t.deepEqual(await barriersOf(page), []);
   await give({ 'other.genesis': foreign.genesis });
-  await shows('plain', /trusts another TAA.*other\.genesis/, /other\.genesis.：追加されたジェネシス/);
+  await shows('doubt', /other\.genesis.*is of another TAA/, /other\.genesis.*別の TAA/);
 
   await startAgain();
   await give({ 'invoice.tsr': invoice.token, 'order.txt.proof': order.proof });

@@ -230,7 +230,7 @@ test.serial(
     await says('1 document: 1 Yes, by audits');
     t.is(await page.locator('main > :visible').first().getAttribute('id'), 'verdict');
     await give(fixture('formats/members-genesis.cbor'));
-    await says('This page trusts another TAA');
+    await says('2 documents: 1 Yes, by audits; 1 No stamp');
     t.deepEqual([requests, await barriersOf(page)], [[listUrl, listUrl, listUrl], []]);
   },
 );
