@@ -94,7 +94,10 @@ export async function* examineFolder(
     return examined;
   };
 
-  const examine = async (file: DocumentFile, stampsOfZip?: readonly StampFinding[]): Promise<ExaminedFile> => {
+  const examine = async (
+    file: DocumentFile,
+    stampsOfZip?: readonly StampFinding[],
+  ): Promise<ExaminedFile> => {
     const examined = await examineWithLinks(file, stampsOfZip);
     digests.forget(file);
     onProgress?.(++filesDone, asked.length);
@@ -102,7 +105,9 @@ export async function* examineFolder(
     const isClosedZip = zips.get(file)?.answer === 'unreadable';
     return {
       file,
-      ...(namesake === undefined ? examined : explainLoneStamps(examined, namedAfterOther(baseName(namesake.name)))),
+      ...(namesake === undefined
+        ? examined
+        : explainLoneStamps(examined, namedAfterOther(baseName(namesake.name)))),
       ...(isClosedZip && { warnings: [notUnpacked, ...(examined.warnings ?? []).filter(isStampMismatch)] }),
     };
   };

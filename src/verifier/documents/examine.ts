@@ -118,13 +118,19 @@ export async function examineDocument(
 }
 
 /** A PDF has its stamps at its end, so a download that was interrupted looks unstamped or edited. */
-async function withCut(findings: readonly StampFinding[], source: ByteSource): Promise<readonly StampFinding[]> {
+async function withCut(
+  findings: readonly StampFinding[],
+  source: ByteSource,
+): Promise<readonly StampFinding[]> {
   const lacksStamp = findings.every((finding) => findFault(finding)?.answer === 'noStamp');
-  const isDamaged = (finding: StampFinding): boolean => isAltered(finding) || (!isStamp(finding) && finding.answer === 'unreadable');
+  const isDamaged = (finding: StampFinding): boolean =>
+    isAltered(finding) || (!isStamp(finding) && finding.answer === 'unreadable');
   if (!(lacksStamp || findings.some(isDamaged)) || !(await isCutOff(source))) return findings;
   if (lacksStamp) return [outcomes.cutOff, ...findings];
   return findings.map((finding) =>
-    isDamaged(finding) ? { ...finding, remarks: [...(finding.remarks ?? []), ...outcomes.cutOff.reasons] } : finding,
+    isDamaged(finding)
+      ? { ...finding, remarks: [...(finding.remarks ?? []), ...outcomes.cutOff.reasons] }
+      : finding,
   );
 }
 

@@ -92,7 +92,11 @@ export interface DocumentWarning {
   readonly text: Bilingual;
 }
 
-const signsOfEdit: readonly DocumentWarning['code'][] = ['signatureMismatch', 'changedAfterSignature', 'stampMismatch'];
+const signsOfEdit: readonly DocumentWarning['code'][] = [
+  'signatureMismatch',
+  'changedAfterSignature',
+  'stampMismatch',
+];
 
 /** Whether a warning shows that the document is not what somebody signed or stamped. Only a person can tell an honest cause from a forgery. */
 export const needsReview = ({

@@ -23,7 +23,8 @@ const notCompared = warning('notCompared', { code: 'NOT_COMPARED' });
 export const notSearched = (part: UnsearchedPart): Warning =>
   warning('notSearched', { code: 'NOT_SEARCHED', part });
 
-export const stampMismatch = (file: string): Warning => warning('stampMismatch', { code: 'STAMP_MISMATCH', file });
+export const stampMismatch = (file: string): Warning =>
+  warning('stampMismatch', { code: 'STAMP_MISMATCH', file });
 
 export const isStampMismatch = ({ code }: Pick<Warning, 'code'>): boolean => code === 'stampMismatch';
 

@@ -54,7 +54,10 @@ function documentName(name: string): string {
 
 /** A signature is read only under the name of one. Under that name a bare token is read too, but not a TSA's response. */
 export const endingOfToken = (token: Uint8Array): string =>
-  isSignedData(token) || (token.length <= MAX_TOKEN_BYTES && !exceedsHexLimit(token) && isSignedData(decodedText(token) ?? token)) ? '.p7s' : '.tsr';
+  isSignedData(token) ||
+  (token.length <= MAX_TOKEN_BYTES && !exceedsHexLimit(token) && isSignedData(decodedText(token) ?? token))
+    ? '.p7s'
+    : '.tsr';
 
 /** For a file of which a check of the folder has nothing to say, such as a ZIP file that holds only system files. */
 export const resultWithoutStamp = async ({ name, bytes }: SentDocument): Promise<DocumentResult> =>

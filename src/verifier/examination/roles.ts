@@ -74,7 +74,13 @@ export async function sortFiles(
         : evidence.isSigned(found.bytes) && (await add(file));
     if (isVerified && !claimed.has(file)) renamed.push(file);
   }
-  const geneses = isTrusted ? await setAsideGeneses(unknown.filter((file) => isGenesisName(file.name) && !renamed.includes(file)), pairs, evidence) : [];
+  const geneses = isTrusted
+    ? await setAsideGeneses(
+        unknown.filter((file) => isGenesisName(file.name) && !renamed.includes(file)),
+        pairs,
+        evidence,
+      )
+    : [];
   const skipped = new Set([...folder.skipped, ...renamed, ...geneses]);
   return {
     folder: { ...folder, pairs, skipped, evidence: [...folder.evidence, ...renamed, ...geneses] },

@@ -81,7 +81,8 @@ export async function checkOnPage({
   );
   // As with `taactl check --genesis`, the file that names a TAA needs no stamp.
   const foreign = new Set(trusted.length === 0 ? [] : foreignGeneses(files, trusted));
-  const namesTaa = (file: PageFile): boolean => file.kind === 'genesis' && isGenesisName(file.name) && !foreign.has(file);
+  const namesTaa = (file: PageFile): boolean =>
+    file.kind === 'genesis' && isGenesisName(file.name) && !foreign.has(file);
   const folder = await openFolder(
     files.map((file) => (namesTaa(file) ? { ...file, isNeighbour: true } : file)),
   );

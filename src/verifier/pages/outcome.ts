@@ -35,7 +35,13 @@ import {
 } from '../examination/audits.js';
 import { rootsIn, type FileKind as RecognisedKind } from '../examination/kinds.js';
 import { verifyStatus, type VerifiedStatus } from './status.js';
-import { foreignGeneses, trustBuiltIn, trustTyped, type TrustedGeneses, type TrustedGenesis } from './trust.js';
+import {
+  foreignGeneses,
+  trustBuiltIn,
+  trustTyped,
+  type TrustedGeneses,
+  type TrustedGenesis,
+} from './trust.js';
 
 export type FileKind =
   | RecognisedKind

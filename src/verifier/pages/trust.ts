@@ -84,5 +84,7 @@ function trustNamed(
   // A fingerprint without its genesis means a further TAA, which could object.
   if (first !== undefined && fingerprints.every((one) => found.includes(one))) return [first, ...further];
   if (refusal !== undefined) return refusal;
-  return unnamed.length > 0 ? lacking(isSeveral ? 'fingerprints' : 'fingerprint', unnamed) : lacking('genesis');
+  return unnamed.length > 0
+    ? lacking(isSeveral ? 'fingerprints' : 'fingerprint', unnamed)
+    : lacking('genesis');
 }

@@ -49,12 +49,20 @@ const EVIDENCE_FILE = { name: 'a file of evidence', most: MAX_PROOF_BYTES };
 /** @param isAlone it is the only argument, and so the subject, whatever its name @throws CliError usage if it cannot be opened */
 export function readArgument(name: string, isAlone = false): GivenFile {
   if (!isEvidenceName(name)) return recogniseGiven(name, readFileOf('FILE', name));
-  return isAlone ? recogniseGiven(name, readFileOf('FILE', name, EVIDENCE_FILE)) : readSupporting(name, 'argument');
+  return isAlone
+    ? recogniseGiven(name, readFileOf('FILE', name, EVIDENCE_FILE))
+    : readSupporting(name, 'argument');
 }
 
 /** The sender chooses what such a file holds, and `*` brings it to the command. So only a mistyped name ends the command. */
 function readSupporting(name: string, origin: 'argument' | 'beside'): GivenFile {
-  const unread = (problem: string): GivenFile => ({ name, origin, kind: 'unknown', bytes: new Uint8Array(0), problem });
+  const unread = (problem: string): GivenFile => ({
+    name,
+    origin,
+    kind: 'unknown',
+    bytes: new Uint8Array(0),
+    problem,
+  });
   const problem = origin === 'beside' ? findProblemBeside(name) : null;
   if (problem !== null) return unread(problem);
   try {
@@ -85,7 +93,9 @@ export function collectFiles(
   flags: FileFlags,
   printed: PrintedInput | null,
 ): readonly GivenFile[] {
-  const given = named.filter((name) => name !== printed?.file).map((name) => readArgument(name, named.length === 1));
+  const given = named
+    .filter((name) => name !== printed?.file)
+    .map((name) => readArgument(name, named.length === 1));
   const audits = printed === null ? withReceipt(given, flags.receipt) : [...attachedFiles(printed), ...given];
   const all = [...audits, ...filesBeside(named, flags.token !== undefined)];
   if (flags.doubts !== undefined) all.push(readDemandedDoubts(flags.doubts));

@@ -174,7 +174,8 @@ export function momentFromFlags({
 function readTokenFile(name: string): Uint8Array {
   // Use the size limit of a document, so that a whole PDF given by mistake is recognised as one.
   const file = readFileOf('--token', name, fileKinds.document);
-  if (exceedsHexLimit(file)) throw usageError(`--token: ${name} exceeds the limit of ${HEX_LIMIT}; give the token as binary`);
+  if (exceedsHexLimit(file))
+    throw usageError(`--token: ${name} exceeds the limit of ${HEX_LIMIT}; give the token as binary`);
   return file;
 }
 

@@ -64,7 +64,8 @@ export async function findNamedTaas(
     const genesis = bytes && verifyNamedGenesis(bytes, fingerprints, nodeVerifier);
     if (genesis?.ok === true) found.push({ path, genesis });
   };
-  for (const path of [...brought, ...own]) consider(path, readFileOf('--genesis-hash', path, fileKinds.genesis));
+  for (const path of [...brought, ...own])
+    consider(path, readFileOf('--genesis-hash', path, fileKinds.genesis));
   const enclosed = [
     ...documents.filter(({ name }) => isGenesisName(name)),
     ...genesesInFolders(flags.evidence?.filter(isFolder) ?? []).map(diskFile),
@@ -76,7 +77,13 @@ export async function findNamedTaas(
     const named = found.find(({ genesis }) => [genesis.fingerprint, genesis.fileHash].includes(fingerprint));
     if (named !== undefined) geneses.push(named.genesis);
     else if (flags.evidence?.some(isAddress) === true) missing.push(fingerprint);
-    else throw usageError(noGenesisWith(fingerprint, enclosed.map(({ name }) => name)) + OR_ADDRESS);
+    else
+      throw usageError(
+        noGenesisWith(
+          fingerprint,
+          enclosed.map(({ name }) => name),
+        ) + OR_ADDRESS,
+      );
   }
   return { geneses: distinctGeneses(geneses), paths: found.map(({ path }) => path), missing };
 }

@@ -21,7 +21,9 @@ export function copyFinder(links: ReadonlyMap<DocumentFile, readonly Link[]>, di
     if (known === undefined) continue;
     const key = hexOf(known.digest);
     // A stamp file is named after the original, and says nothing by its name about a copy.
-    const matched = own.filter(({ isMatched }) => isMatched).map((link) => ({ ...link, claimsDocument: false }));
+    const matched = own
+      .filter(({ isMatched }) => isMatched)
+      .map((link) => ({ ...link, claimsDocument: false }));
     const others = linksByDigest.get(key) ?? [];
     if (matched.length === 0 || others.length >= ENOUGH_LINKS) continue;
     linksByDigest.set(key, [...others, ...matched]);

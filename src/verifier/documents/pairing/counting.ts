@@ -146,9 +146,11 @@ class StampChoice {
   async #hearOwn(beside: readonly Link[]): Promise<readonly Voice[]> {
     const voices: Voice[] = [];
     const inside = this.#first.examined.findings.filter(({ link }) => link === undefined);
-    for (const finding of inside) voices.push(await this.#hearOwnPart({ findings: [finding], link: undefined }));
+    for (const finding of inside)
+      voices.push(await this.#hearOwnPart({ findings: [finding], link: undefined }));
     for await (const part of this.#partsOf(beside)) voices.push(await this.#hearOwnPart(part));
-    for (const stamp of this.#candidates.stampsOfZip) await this.#hearOwnPart({ findings: [stamp], link: undefined });
+    for (const stamp of this.#candidates.stampsOfZip)
+      await this.#hearOwnPart({ findings: [stamp], link: undefined });
     return voices;
   }
 
@@ -169,7 +171,9 @@ class StampChoice {
       if (await this.#sparesGoodStamp(part)) voices.push(voiceOf(part, await this.#judgePart(part)));
     const sound = voices.filter((voice) => !isBroken(voice));
     if (sound.length === 0 && !hasOwnStamp) return voices;
-    return this.#goodOwnStamp === null && sound.some(isGood) ? sound.filter((one) => !isNotShown(one)) : sound;
+    return this.#goodOwnStamp === null && sound.some(isGood)
+      ? sound.filter((one) => !isNotShown(one))
+      : sound;
   }
 
   async #sparesGoodStamp({ findings, warnings = [] }: Part): Promise<boolean> {
@@ -203,7 +207,9 @@ class StampChoice {
     for (let at = 0; at < links.length; at += MAX_SIGNATURES) {
       const batch = links.slice(at, at + MAX_SIGNATURES);
       const isExamined = batch.every((link) => this.#first.links.includes(link));
-      const { findings, signatures = [] } = isExamined ? this.#first.examined : await this.#examineWith(batch, []);
+      const { findings, signatures = [] } = isExamined
+        ? this.#first.examined
+        : await this.#examineWith(batch, []);
       for (const link of batch) {
         const own = findings.filter((finding) => finding.link === link);
         const warnings = signatures.filter((one) => one.link === link).flatMap(warningsOfSignature);
@@ -218,7 +224,9 @@ class StampChoice {
       links.length === first.links.length &&
       links.every((link) => first.links.includes(link)) &&
       bareLinks.length === (this.#candidates.bareLinks?.length ?? 0);
-    return isSame ? first.examined : examineDocument({ ...this.#candidates, links, bareLinks }, this.#digests);
+    return isSame
+      ? first.examined
+      : examineDocument({ ...this.#candidates, links, bareLinks }, this.#digests);
   }
 
   #judgePart({ findings, warnings = [] }: Omit<Part, 'link'>): Promise<JudgedDocument> {

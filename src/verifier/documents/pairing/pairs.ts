@@ -52,7 +52,11 @@ export interface Pairs {
 }
 
 /** Whether the stamp file lies in another folder or ZIP file than the document. The two may then come from different people. */
-export const isFromOutside = (link: Link, document: DocumentFile, folder: Pick<Folder, 'containers'>): boolean =>
+export const isFromOutside = (
+  link: Link,
+  document: DocumentFile,
+  folder: Pick<Folder, 'containers'>,
+): boolean =>
   folderOf(link.stampFile.name) !== folderOf(document.name) || isFromOtherZip(link, document, folder);
 
 function isFromOtherZip(
@@ -171,8 +175,7 @@ class Pairing {
   async byName(stamp: Detached): Promise<boolean> {
     const { files: namesakes, isFullName } = this.#namesakesOf(stamp.file.name);
     const matches: DocumentFile[] = [];
-    for (const file of namesakes)
-      if (await this.#isMatch(stamp, file)) matches.push(file);
+    for (const file of namesakes) if (await this.#isMatch(stamp, file)) matches.push(file);
     if (matches.length === 0) matches.push(...(await this.#matchingTwins(stamp)));
     const asked = matches.filter(isAsked);
     for (const file of asked.length > 0 ? asked : matches.slice(0, 1))

@@ -140,7 +140,10 @@ const folders: readonly (readonly [string, Files, string])[] = [
   ['an edited document beside a_txt.tst', { 'a.txt': other, 'a_txt.tst': tsr }, 'a.txt altered'],
   [
     'too many tokens for one document',
-    { a: invoice, ...Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`${i}.tsr`, tokenOver(invoice, i)])) },
+    {
+      a: invoice,
+      ...Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`${i}.tsr`, tokenOver(invoice, i)])),
+    },
     'a unreadable',
   ],
   ['a damaged token', { a: invoice, 'a.tsr': tsr.subarray(0, 200) }, 'a unreadable'],

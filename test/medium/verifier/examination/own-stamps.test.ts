@@ -43,7 +43,9 @@ async function tell() {
   tsa.wait(10n * MINUTE);
   release(tsa);
   tsa.audit();
-  const evidence: Record<string, Uint8Array> = { 'tsa.evidence': await publishedEvidence(scene.settle().tsa) };
+  const evidence: Record<string, Uint8Array> = {
+    'tsa.evidence': await publishedEvidence(scene.settle().tsa),
+  };
   for (const [name, token] of Object.entries(ofStop)) {
     scene.token = token;
     evidence[`stop-of-${name}.proof`] = await scene.proof();
@@ -90,7 +92,10 @@ const otherPlaces: Readonly<Record<string, (files: NamedFiles) => NamedFiles>> =
 
 async function answersTo(files: NamedFiles, options = {}): Promise<Readonly<Record<string, FileAnswer>>> {
   const { verifier, scene, evidence } = await story();
-  const given = Object.entries({ ...files, ...evidence }).map(([name, bytes]) => ({ name, open: () => bytes }));
+  const given = Object.entries({ ...files, ...evidence }).map(([name, bytes]) => ({
+    name,
+    open: () => bytes,
+  }));
   const answers = await Array.fromAsync(verifier.checkFiles(given, scene.now, options));
   return Object.fromEntries(answers.map((answer) => [answer.file, answer]));
 }
@@ -125,7 +130,11 @@ for (const [place, putThere] of Object.entries(otherPlaces))
       for (const [what, sent] of moves)
         for (const given of inBothOrders(mine, putThere(sent))) {
           const answer = (await answersTo(given))[`mine/${name}`];
-          t.deepEqual([summaryOf(answer), answer?.time], ['yes none', time], `${what} for ${Object.keys(files).join()}`);
+          t.deepEqual(
+            [summaryOf(answer), answer?.time],
+            ['yes none', time],
+            `${what} for ${Object.keys(files).join()}`,
+          );
         }
     }
   });
@@ -172,7 +181,11 @@ test('a stamp beside a document that gets No still fails it, and so does an edit
     'y/c.pdf': pdf,
     'y/c.pdf.tsr': ofStop.pdf,
   });
-  t.like(answers, { 'a.txt': { answer: 'no' }, 'x/b.pdf': { answer: 'changed' }, 'y/c.pdf': { answer: 'no' } });
+  t.like(answers, {
+    'a.txt': { answer: 'no' },
+    'x/b.pdf': { answer: 'changed' },
+    'y/c.pdf': { answer: 'no' },
+  });
 });
 
 test('an edited document stays Altered beside its original, and whatever is stamped elsewhere', async (t) => {
@@ -205,7 +218,10 @@ test('a copy of a stamped document keeps the stamp of its original beside a dama
   const { good } = await story();
   const files = { 'a.txt': invoice, 'a.txt.tsr': good.invoice, 'b.txt': invoice };
   for (const name of ['x.tsr', 'sender/x.tsr'])
-    t.is(summaryOf((await answersTo({ ...files, [name]: withWrongSignature(good.invoice) }))['b.txt']), 'yes none');
+    t.is(
+      summaryOf((await answersTo({ ...files, [name]: withWrongSignature(good.invoice) }))['b.txt']),
+      'yes none',
+    );
 });
 
 test('more copies of a token than a document may have stamps leave its Yes, wherever they lie', async (t) => {
@@ -238,9 +254,17 @@ test('two invoices of one name keep their Yes, however a browser numbers them an
       ['invoice (1).txt', 'invoice.txt (1).tsr'],
       ['invoice(1).txt', 'invoice(1).txt.tsr'],
     ] as const) {
-      const files = { 'invoice.txt': invoice, [documentName]: second, 'invoice.txt.tsr': first, [tokenName]: other };
+      const files = {
+        'invoice.txt': invoice,
+        [documentName]: second,
+        'invoice.txt.tsr': first,
+        [tokenName]: other,
+      };
       for (const order of permutations(Object.entries(files)))
-        t.deepEqual(Object.values(await answersTo(Object.fromEntries(order))).map(summaryOf), ['yes none', 'yes none']);
+        t.deepEqual(Object.values(await answersTo(Object.fromEntries(order))).map(summaryOf), [
+          'yes none',
+          'yes none',
+        ]);
     }
 });
 
@@ -279,14 +303,19 @@ test('the command and the page agree about folders of two people, and so do a fo
     return documents.map((one) => `${one.file.slice(prefix.length)} ${summaryOf(one)}`).sort();
   };
   t.deepEqual(await documentsOf(...Object.keys(files)), await documentsOf('.'));
-  t.true((await documentsOf('b.txt', '--evidence', 'tsa.evidence')).includes('b.txt yes review stampMismatch'));
+  t.true(
+    (await documentsOf('b.txt', '--evidence', 'tsa.evidence')).includes('b.txt yes review stampMismatch'),
+  );
 });
 
 test('on the page, a wrong and a right token of one name give the same result in either order', async (t) => {
   const { reader, good, evidence } = await story();
   const document = { 'invoice.txt': invoice, 'tsa.evidence': evidence['tsa.evidence'] as Uint8Array };
   for (const tokens of permutations([good.second, good.invoice])) {
-    const { results, banner } = await reader.checkOnPage(document, ...tokens.map((token) => ({ 'invoice.txt.tsr': token })));
+    const { results, banner } = await reader.checkOnPage(
+      document,
+      ...tokens.map((token) => ({ 'invoice.txt.tsr': token })),
+    );
     t.like(results['invoice.txt'], { answer: 'yes', next: 'review' });
     t.regex(banner?.lead.en ?? '', /invoice( \(2\))?\.txt\.tsr.: This stamp counts for none/);
   }
@@ -297,5 +326,8 @@ test('a wrong token that is given to Verifier with a stamped PDF asks for a revi
   const verifier = scene.verifier();
   verifier.addEvidence(evidence['tsa.evidence'] as Uint8Array);
   for (const token of [good.second, withWrongSignature(good.pdf)])
-    t.is(summaryOf(await verifier.checkDocument({ name: 'a.pdf', bytes: pdf, token }, scene.now)), 'yes review stampMismatch');
+    t.is(
+      summaryOf(await verifier.checkDocument({ name: 'a.pdf', bytes: pdf, token }, scene.now)),
+      'yes review stampMismatch',
+    );
 });

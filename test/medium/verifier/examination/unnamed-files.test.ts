@@ -80,7 +80,10 @@ test.serial('check answers beside any file that is named like a genesis or like 
     if (['a PDF', 'a token', 'a folder'].includes(what)) continue;
     t.is(code, 0, what);
     const refused = json()['refusedEvidence'] as unknown as readonly { readonly file: string }[];
-    const named = [...refused.map(({ file }) => file), ...(json()['usedEvidence'] as unknown as readonly string[])];
+    const named = [
+      ...refused.map(({ file }) => file),
+      ...(json()['usedEvidence'] as unknown as readonly string[]),
+    ];
     t.true(named.includes(join(folder, 'x.genesis')), what);
   }
 });
@@ -97,22 +100,27 @@ test.serial('check finds the genesis in a folder whose name is in Shift_JIS', as
   t.like(await onDate(taiFromDate(scene.now.getTime()), () => taactl(words)), { code: 0 });
 });
 
-test.serial('cert verify answers whatever a proof file holds, and whatever lies beside the evidence', async (t) => {
-  const root = directoryFor(t);
-  for (const [what, make] of await fileMakers()) {
-    const folder = join(root, what);
-    const { run } = await goodFolder(folder);
-    const path = (name: string): string => join(folder, name);
-    for (const name of ['x.proof', 'own.doubts', 'own.anchors']) make(path(name));
-    // A pipe that the reader names is read, as that of `<(command)` must be.
-    const proofs = what === 'a named pipe' ? [] : [path('x.proof')];
-    const question = ['--token', path('a.tsr'), '--genesis', path('genesis')];
-    const { json, code, err } = await run('cert', 'verify', ...proofs, path('own.evidence'), ...question);
-    t.is(code, 0, `${what}: ${err}`);
-    const refusedEvidence = [...proofs, ...(what === 'a dead link' ? [] : [path('own.doubts')])].map((file) => ({ file }));
-    t.like(json(), { answer: 'yes', refusedEvidence }, what);
-  }
-});
+test.serial(
+  'cert verify answers whatever a proof file holds, and whatever lies beside the evidence',
+  async (t) => {
+    const root = directoryFor(t);
+    for (const [what, make] of await fileMakers()) {
+      const folder = join(root, what);
+      const { run } = await goodFolder(folder);
+      const path = (name: string): string => join(folder, name);
+      for (const name of ['x.proof', 'own.doubts', 'own.anchors']) make(path(name));
+      // A pipe that the reader names is read, as that of `<(command)` must be.
+      const proofs = what === 'a named pipe' ? [] : [path('x.proof')];
+      const question = ['--token', path('a.tsr'), '--genesis', path('genesis')];
+      const { json, code, err } = await run('cert', 'verify', ...proofs, path('own.evidence'), ...question);
+      t.is(code, 0, `${what}: ${err}`);
+      const refusedEvidence = [...proofs, ...(what === 'a dead link' ? [] : [path('own.doubts')])].map(
+        (file) => ({ file }),
+      );
+      t.like(json(), { answer: 'yes', refusedEvidence }, what);
+    }
+  },
+);
 
 test.serial('cert verify still refuses a proof file that does not exist', async (t) => {
   const folder = join(directoryFor(t), 'files');
@@ -122,29 +130,42 @@ test.serial('cert verify still refuses a proof file that does not exist', async 
   t.like(await run('cert', 'verify', ...files, ...question), { code: 2 });
 });
 
-test.serial('the page and Verifier answer, and name the file, whatever it holds under whatever name', async (t) => {
-  const { reader, token, evidence, contents } = await story();
-  for (const [what, bytes] of Object.entries(contents))
-    for (const name of ['terms.bin', 'x.genesis', 'x.proof']) {
-      const files = { 'a.txt': invoice, 'a.tsr': token, 'own.evidence': evidence, [name]: bytes };
-      for (const { results } of [await reader.checkOnPage(files), await reader.checkInVerifier(files)])
-        t.like(results['a.txt'], { answer: 'yes', next: 'none' }, `${what} as ${name}`);
-    }
-  const foreign = { 'a.tsr': token, 'own.evidence': evidence, 'x.genesis': contents["another TAA's genesis"] };
-  t.deepEqual((await reader.checkOnPage({ ...foreign, 'a.txt': invoice })).setAside, ['x.genesis']);
-  t.like(await reader.askPage({ ...foreign, 'x.proof': contents['an audit certificate'] }), {
-    answer: 'yes',
-    setAside: ['x.proof', 'x.genesis'],
-  });
-});
+test.serial(
+  'the page and Verifier answer, and name the file, whatever it holds under whatever name',
+  async (t) => {
+    const { reader, token, evidence, contents } = await story();
+    for (const [what, bytes] of Object.entries(contents))
+      for (const name of ['terms.bin', 'x.genesis', 'x.proof']) {
+        const files = { 'a.txt': invoice, 'a.tsr': token, 'own.evidence': evidence, [name]: bytes };
+        for (const { results } of [await reader.checkOnPage(files), await reader.checkInVerifier(files)])
+          t.like(results['a.txt'], { answer: 'yes', next: 'none' }, `${what} as ${name}`);
+      }
+    const foreign = {
+      'a.tsr': token,
+      'own.evidence': evidence,
+      'x.genesis': contents["another TAA's genesis"],
+    };
+    t.deepEqual((await reader.checkOnPage({ ...foreign, 'a.txt': invoice })).setAside, ['x.genesis']);
+    t.like(await reader.askPage({ ...foreign, 'x.proof': contents['an audit certificate'] }), {
+      answer: 'yes',
+      setAside: ['x.proof', 'x.genesis'],
+    });
+  },
+);
 
-test.serial('a page without a genesis of its own trusts the typed fingerprint beside any other genesis', async (t) => {
-  const { scene, contents } = await story();
-  for (const other of [contents["another TAA's genesis"], contents['a damaged genesis']]) {
-    const files = [other, scene.genesis, contents['a PDF']].map(recogniseOnPage);
-    t.like(examine({ files, at: '', published: scene.fingerprint }), { is: 'documents', trusted: { length: 1 } });
-  }
-});
+test.serial(
+  'a page without a genesis of its own trusts the typed fingerprint beside any other genesis',
+  async (t) => {
+    const { scene, contents } = await story();
+    for (const other of [contents["another TAA's genesis"], contents['a damaged genesis']]) {
+      const files = [other, scene.genesis, contents['a PDF']].map(recogniseOnPage);
+      t.like(examine({ files, at: '', published: scene.fingerprint }), {
+        is: 'documents',
+        trusted: { length: 1 },
+      });
+    }
+  },
+);
 
 test.serial('a PDF that is cut off anywhere is said to be so, and never to have no stamp', async (t) => {
   const { scene, reader } = await story();
@@ -165,39 +186,49 @@ test.serial('a PDF that is cut off anywhere is said to be so, and never to have 
   t.regex(banner?.lead.en ?? '', /get it again from its sender/);
 });
 
-test.serial('a whole PDF is not called cut off, and a stamp over a cut-off PDF keeps its answer', async (t) => {
-  const { reader } = await story();
-  const whole = bytesOf('%PDF-1.4\n1 0 obj\n<< >>\nendobj\n%%EOF\n');
-  const cut = whole.subarray(0, 20);
-  const zip = zipOf([['cut.pdf', sample('stamped.pdf').subarray(0, 500)]]);
-  const { results } = await reader.checkOnPage({
-    'whole.pdf': whole,
-    'padded.pdf': Buffer.concat([whole, Buffer.alloc(4_096), bytesOf('<html>')]),
-    'cut.pdf': cut,
-    'cut.pdf.tsr': tokenOver(cut),
-    'x.zip': zip,
-    'x.zip.tsr': tokenOver(zip),
-  });
-  t.deepEqual(Object.fromEntries(Object.entries(results).map(([name, { answer }]) => [name, answer])), {
-    'whole.pdf': 'noStamp',
-    'padded.pdf': 'noStamp',
-    'cut.pdf': 'noEvidence',
-    'x.zip': 'noEvidence',
-  });
-});
+test.serial(
+  'a whole PDF is not called cut off, and a stamp over a cut-off PDF keeps its answer',
+  async (t) => {
+    const { reader } = await story();
+    const whole = bytesOf('%PDF-1.4\n1 0 obj\n<< >>\nendobj\n%%EOF\n');
+    const cut = whole.subarray(0, 20);
+    const zip = zipOf([['cut.pdf', sample('stamped.pdf').subarray(0, 500)]]);
+    const { results } = await reader.checkOnPage({
+      'whole.pdf': whole,
+      'padded.pdf': Buffer.concat([whole, Buffer.alloc(4_096), bytesOf('<html>')]),
+      'cut.pdf': cut,
+      'cut.pdf.tsr': tokenOver(cut),
+      'x.zip': zip,
+      'x.zip.tsr': tokenOver(zip),
+    });
+    t.deepEqual(Object.fromEntries(Object.entries(results).map(([name, { answer }]) => [name, answer])), {
+      'whole.pdf': 'noStamp',
+      'padded.pdf': 'noStamp',
+      'cut.pdf': 'noEvidence',
+      'x.zip': 'noEvidence',
+    });
+  },
+);
 
-test.serial('a token in hexadecimal is read up to 1 MB, and a longer one is refused by that limit', async (t) => {
-  const { reader, scene, token, evidence } = await story();
-  const padded = (length: number): Buffer => Buffer.concat([token, Buffer.alloc(length - token.length)]);
-  const asText = (length: number, encoding: 'hex' | 'base64'): Uint8Array => bytesOf(padded(length).toString(encoding));
-  const verifier = scene.verifier();
-  verifier.addEvidence(evidence);
-  const check = (stamp: Uint8Array) => verifier.checkDocument({ name: 'a.txt', bytes: invoice, token: stamp }, scene.now);
-  for (const stamp of [asText(100_000, 'hex'), asText(800_000, 'base64'), padded(1_100_000)])
-    t.like(await check(stamp), { answer: 'yes' });
-  const long = asText(500_001, 'hex');
-  t.like(await check(long), { answer: 'unreadable', reasonCodes: ['FILE_EXCEEDS_LIMIT'] });
-  const files = { 'a.tsr': long, 'own.evidence': evidence };
-  t.like(await reader.checkOnPage({ ...files, 'a.txt': invoice }), { results: { 'a.txt': { answer: 'unreadable' } } });
-  t.like(await reader.certVerify(files, 'a.tsr'), { exitCode: 2 });
-});
+test.serial(
+  'a token in hexadecimal is read up to 1 MB, and a longer one is refused by that limit',
+  async (t) => {
+    const { reader, scene, token, evidence } = await story();
+    const padded = (length: number): Buffer => Buffer.concat([token, Buffer.alloc(length - token.length)]);
+    const asText = (length: number, encoding: 'hex' | 'base64'): Uint8Array =>
+      bytesOf(padded(length).toString(encoding));
+    const verifier = scene.verifier();
+    verifier.addEvidence(evidence);
+    const check = (stamp: Uint8Array) =>
+      verifier.checkDocument({ name: 'a.txt', bytes: invoice, token: stamp }, scene.now);
+    for (const stamp of [asText(100_000, 'hex'), asText(800_000, 'base64'), padded(1_100_000)])
+      t.like(await check(stamp), { answer: 'yes' });
+    const long = asText(500_001, 'hex');
+    t.like(await check(long), { answer: 'unreadable', reasonCodes: ['FILE_EXCEEDS_LIMIT'] });
+    const files = { 'a.tsr': long, 'own.evidence': evidence };
+    t.like(await reader.checkOnPage({ ...files, 'a.txt': invoice }), {
+      results: { 'a.txt': { answer: 'unreadable' } },
+    });
+    t.like(await reader.certVerify(files, 'a.tsr'), { exitCode: 2 });
+  },
+);
