@@ -76,7 +76,7 @@ function sourceOf(contents: unknown): ByteSource {
   if (!isBytes(contents)) throw new TypeError('open must return a Uint8Array, a Buffer or a Blob');
   return {
     size: contents.length,
-    // A copy, because a doubt or a token that outlives its file would otherwise keep the whole buffer alive.
+    // A copy, because the doubts in a file outlive the check, and the caller may use its buffer again.
     read: (offset, length) => Promise.resolve(new Uint8Array(contents.subarray(offset, offset + length))),
   };
 }

@@ -185,7 +185,10 @@ test('a check of many files keeps the bytes of none', async (t) => {
     },
   }));
   const check = tsa.verifier().checkFiles(copies, tsa.now);
-  t.deepEqual(await answersOf(check), { 'a.pdf': 'yes', 'b.txt': 'yes' });
+  // The check has given both answers but has not ended, so it still has its pairs and its evidence.
+  const answers = check[Symbol.asyncIterator]();
+  t.like(await answers.next(), { value: { answer: 'yes' } });
+  t.like(await answers.next(), { value: { answer: 'yes' } });
   // A weak reference holds its target until the present turn of the event loop ends.
   await new Promise(setImmediate);
   setFlagsFromString('--expose-gc');
