@@ -81,40 +81,23 @@ const entry = ({ name, signature, comment, tags }) =>
     .filter(Boolean)
     .join('\n\n');
 
-/**
- * @param titles the sections that the page lists
- * @param first the exports with which the page begins, in this order
- */
-function page(name, titles, introduction, first = []) {
-  const all = exportsOf(name);
-  const others = all.filter((one) => !first.includes(one.name));
-  const part = (title, listed) => (listed.length === 0 ? [] : [`## ${title}`, ...listed.map(entry)]);
-  const leading = first.map((wanted) => all.find((one) => one.name === wanted));
-  const parts = [
-    ...part('The entry', leading),
-    ...titles.flatMap((title) =>
-      part(
-        title,
-        others.filter(({ section }) => section === title),
-      ),
-    ),
-  ];
-  return `${[`# The exports of ${code(`taa/${name}`)}`, `${introduction}\n${made(`src/${modules[name]}/index.ts`)}`, ...parts].join('\n\n')}\n`;
+const part = (title, listed) => (listed.length === 0 ? [] : [`## ${title}`, ...listed.map(entry)]);
+
+const page = (name, introduction, parts) =>
+  `${[`# The exports of ${code(`taa/${name}`)}`, `${introduction}\n${made(`src/${modules[name]}/index.ts`)}`, ...parts].join('\n\n')}\n`;
+
+export function sdkPage() {
+  const all = exportsOf('sdk');
+  const inSection = (title) => all.filter(({ section }) => section === title);
+  return page(
+    'sdk',
+    'A TSA uses this library to have its clock audited. Begin with `connect`, and with [the guide](../guides/tsa/sdk.md).',
+    Object.keys(sections).flatMap((title) => part(title, inSection(title))),
+  );
 }
 
-export const sdkPage = () =>
-  page(
-    'sdk',
-    Object.keys(sections),
-    'A TSA uses this library to have its clock audited. Begin with `connect`, and with [the guide](../guides/tsa/sdk.md).',
-  );
-
-export const verifyPage = () =>
-  page(
-    'verify',
-    ['Functions', 'Classes', 'Constants'],
-    'This library verifies [evidence](formats.md), and opens no connection itself. Begin with `Verifier`, and with [the guide](../guides/audit/other-verifiers.md#in-a-program).\nThe other exports are its parts. Their types, such as `CheckRow`, are described in the file `types.d.ts` of the package `taa-sdk`.',
-    [
+/** In the order of the page. */
+const OF_VERIFIER = [
       'Verifier',
       'VerifierOptions',
       'SeveralTaasOptions',
@@ -133,6 +116,7 @@ export const verifyPage = () =>
       'PaperOptions',
       'DescribeFile',
       'FailedRead',
+      'RefusalFields',
       'NextStep',
       'SentCertificate',
       'CertificateAnswer',
@@ -140,8 +124,18 @@ export const verifyPage = () =>
       'TimeAnswer',
       'AddedFile',
       'TrustError',
-    ],
+];
+
+export function verifyPage() {
+  const all = exportsOf('verify');
+  const ofVerifier = OF_VERIFIER.map((wanted) => all.find(({ name }) => name === wanted));
+  const ofFormats = all.filter(({ name, section }) => section !== 'Types' && !OF_VERIFIER.includes(name));
+  return page(
+    'verify',
+    'This library verifies [evidence](formats.md), and opens no connection itself. Only `Verifier` gives answers, so begin with it, and with [the guide](../guides/audit/other-verifiers.md#in-a-program).\nThe other exports read or verify one format each. Their types are described in the file `types.d.ts` of the package `taa-sdk`.',
+    [...part(code('Verifier'), ofVerifier), ...part('The formats', ofFormats)],
   );
+}
 
 /** Like `referencePages` of ./pages.js. These pages need the types checked, so only the medium tests compare them. */
 export const libraryPages = { 'reference/sdk.md': sdkPage, 'reference/verify.md': verifyPage };

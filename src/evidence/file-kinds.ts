@@ -47,7 +47,7 @@ export function kindOfEvidence(bytes: Uint8Array): 'evidence' | 'proof' | 'lists
   return Object.entries(kindsByType).find(([name]) => name === type)?.[1] ?? null;
 }
 
-/** The kinds of files that an `EvidencePool` takes. */
+/** The kinds of files that an evidence pool takes. */
 export const evidenceKinds = [
   'proof',
   'evidence',

@@ -8,7 +8,7 @@
  *     const verifier = await Verifier.open({ fingerprint, read: (name) => fetch(address + name) });
  *     const { answer, next } = await verifier.checkDocument({ name, bytes }, new Date());
  *
- * The other exports are the parts of which it is made, for programs with other questions.
+ * Only `Verifier` gives answers. The other exports read or verify one format each.
  */
 
 import '#base/node-version/throw-if-old.js';
@@ -34,6 +34,11 @@ export type { TimeAnswer, TimeQuestion } from './entry/time.js';
 export type { CertificateAnswer, SentCertificate } from './entry/certificate.js';
 export type { NextStep } from '#evidence/answer/next-step.js';
 export type { ReasonCode } from '#evidence/reasons/reason.js';
+export type { Answer } from '#evidence/answer/answer.js';
+export type { Overdue } from '#evidence/age/overdue.js';
+export type { Basis } from '#evidence/moment/basis.js';
+export type { RefusalFields } from './documents/output/refusal.js';
+export type { DocumentWarning, Integrity, RowAnswer, StampKind } from './documents/rows.js';
 
 // Time-audit statements: what an audit certificate says, and whether its node signed it.
 export { decodeStatement, StatementError, type TimeAuditStatement } from '#evidence/certificate/statement.js';
@@ -78,22 +83,8 @@ export { verifyReport, type ReportRefusal, type VerifiedReport } from '#evidence
 
 export { opensslFiles, type OpensslFiles } from '#evidence/openssl-files.js';
 
-// A moment in time: whether audits vouch for a TSA's clock then, and whether the TSA was allowed to issue.
-export type {
-  Asked,
-  ClockAnswer,
-  FailedAudit,
-  IssuingAnswer,
-  JudgedMoment,
-  MomentRefusal,
-  SignerAnswer,
-  GroupMember,
-} from '#evidence/moment/index.js';
-export { judgeMoment } from '#evidence/proof/judges.js';
-export type { DisprovedAccuracy } from '#evidence/moment/accuracy.js';
-export type { Basis } from '#evidence/moment/basis.js';
-export type { RecordAnswer } from '#evidence/moment/recording.js';
-export { decodeSupplement, type Supplement } from '#evidence/moment/supplement.js';
+// Time-stamp tokens, and the files that hold the evidence about them.
+export { readTimeStampToken, type TimeStampToken, type UnitCertificate } from '#evidence/time-stamp-token.js';
 export {
   BRACKET_VERSION,
   DOUBTED_BRACKET_VERSION,
@@ -101,69 +92,15 @@ export {
   encodeBracket,
   type Bracket,
 } from '#evidence/moment/bracket.js';
-export { STOPS_SETTLE_AFTER, type Restriction } from '#evidence/moment/restriction.js';
-export { readTimeStampToken, type TimeStampToken, type UnitCertificate } from '#evidence/time-stamp-token.js';
+export { decodeSupplement, type Supplement } from '#evidence/moment/supplement.js';
 export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from '#evidence/moment/units.js';
-
-// The answer about a moment or a certificate, including later doubts, and its messages in English and Japanese.
-export { answerOfRefusal, type Answer, type Judged, type Missing } from '#evidence/answer/answer.js';
-export type { Age, FormerAnswer, Overdue } from '#evidence/age/overdue.js';
-export type { Present, PresentSource } from '#evidence/age/present.js';
-export { basisNames } from '#evidence/messages/sentences/covered.js';
-export type { JudgedCertificate } from '#evidence/answer/certificate.js';
-export { judgeCertificate } from '#evidence/proof/judges.js';
-export type { Findings } from '#evidence/answer/findings.js';
-export {
-  describeCertificate,
-  describeMoment,
-  describeRefusal,
-  type AnswerWords,
-} from '#evidence/messages/answers.js';
-export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from '#evidence/doubts/doubt.js';
-export type { Closing } from '#evidence/doubts/closing.js';
-export type { Contradiction } from '#evidence/doubts/histories.js';
-export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '#evidence/doubts/file.js';
-
-// Time-stamped documents: whether each token is for its document, and the answer for it.
-export { checkDocuments, documentResults, type CheckOptions } from './documents/check.js';
-export { evidenceJudge, EvidencePool, type EvidenceJudge } from './entry/judges.js';
-export type { EvidenceSummary } from '#evidence/coverage/judge.js';
+export { readAnchorsFile } from '#evidence/moment/anchors.js';
 export { encodeProofFile } from '#evidence/proof/file.js';
-export type { AddedEvidence, PoolOptions } from '#evidence/proof/pool.js';
-export { combineJudges } from './documents/combine-judges.js';
-export type { Theft } from '#evidence/answer/several-taas.js';
-export {
-  verdictOfMoment,
-  type Stance,
-  type TokenJudge,
-  type TokenVerdict,
-} from '#evidence/messages/token-verdict.js';
-export type { OtherTaa, TaaName } from '#evidence/answer/token-verdict.js';
-export {
-  countRow,
-  overallResult,
-  type CheckRow,
-  type DocumentResult,
-  type DocumentWarning,
-  type Integrity,
-  type PackedFile,
-  type RowAnswer,
-  type StampKind,
-  type Totals,
-} from './documents/rows.js';
-export { blobSource, bytesSource, type ByteSource, type DocumentFile } from './documents/source.js';
-export { columnTitles, notJudgedNote, rowCells, totalsText } from './documents/output/table.js';
 
-// Anchors: outside time-stamps that show since when the audits behind an answer have existed. They are
-// verified under roots that the caller trusts.
-export {
-  judgeAnchors,
-  readAnchorsFile,
-  type AuditAnchor,
-  type JudgedAnchors,
-  type ProvingAnchor,
-} from '#evidence/moment/anchors.js';
-export { describeAnchors } from '#evidence/messages/details/anchor.js';
+// Doubts files: what became known about keys, clocks and lost records.
+export type { Closing } from '#evidence/doubts/closing.js';
+export type { Doubt, DoubtCause } from '#evidence/doubts/doubt.js';
+export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '#evidence/doubts/file.js';
 
 // The log: checkpoints of a cluster, and proofs in its tree.
 export {

@@ -65,7 +65,7 @@ def judge(question: Question) -> Judged:
     doubts = doubts_about(question, _certificates(question, relied))
     is_stolen = question.key and any(doubt.get("key") == _hash(question.key) for doubt in doubts)
     parts = (clock, issuing, NOT_SHOWN if is_stolen else question.signer, NOT_SHOWN if question.lacks_record else YES)
-    if may_be_of_unknown_device(question):
+    if may_be_of_unknown_device(question) or may_hide_lost_records(evidence):
         parts = tuple(NOT_SHOWN if part == NO else part for part in parts)
     current = has_current_doubts(question)
     if question.signer == ALTERED:
@@ -89,6 +89,12 @@ def judge(question: Question) -> Judged:
 def may_be_of_unknown_device(question: Question) -> bool:
     """Whether a device that the records do not name may have made the token."""
     return question.may_have_moved or _may_hide_partner(question, question.evidence.standings)
+
+
+def may_hide_lost_records(evidence: Evidence) -> bool:
+    """Whether any file shows a recovery, and no complete doubts of the device show it too."""
+    shown, doubts = max(len(evidence.recoveries), evidence.recoveries_elsewhere), evidence.doubts
+    return shown > 0 and not (doubts and doubts.complete and doubts.recoveries >= shown)
 
 
 def _may_hide_partner(question: Question, standings: list) -> bool:

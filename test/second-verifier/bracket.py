@@ -66,6 +66,7 @@ class Evidence(NamedTuple):
     units: dict[bytes, list[Certificate]]  # by the hash of the list
     checkpoints: list[tuple[int, int]]  # for each file, its date and its last leaf
     doubts: Doubts | None = None
+    recoveries_elsewhere: int = 0  # the most that any doubts file shows
 
     def of_type(self, *types: str) -> list[Record]:
         return [record for record in self.records if record.fields["type"] in types]
@@ -92,9 +93,11 @@ def read_files(genesis: Genesis, files: list[bytes]) -> tuple[list[Evidence], li
         raise Refused("EVIDENCE_MISSING", "the files hold no audit and no record")
     doubts = {fields["doubts"]: read_doubts(genesis, fields["doubts"]).device for fields in contents if "doubts" in fields}
     newest = {device: newest_doubts(genesis, [file for file in doubts if doubts[file] == device], device) for device in doubts.values()}
-    units = {name: certificates for part in parts for name, certificates in part.units.items()}
+    named = {record.fields.get("units") for part in parts for record in part.records}
+    units = {name: certificates for part in parts for name, certificates in part.units.items() if name in named}
+    shown = max((one.recoveries for one in newest.values()), default=0)
     joined = [_join([part for part in parts if part.device == device]) for device in devices]
-    return [one._replace(units=units, doubts=newest.get(one.device)) for one in joined], list(newest.values())
+    return [one._replace(units=units, doubts=newest.get(one.device), recoveries_elsewhere=shown) for one in joined], list(newest.values())
 
 
 def _join(parts: list[Evidence]) -> Evidence:

@@ -58,9 +58,9 @@ def _lost(other: Doubts, newest: Doubts) -> list[dict]:
 
 
 def _with_later_ends(earlier: Doubts, newest: Doubts) -> list[dict]:
-    """If the record of `earlier` survived every later recovery, its open doubts about a wrong clock take their later ends."""
+    """Open doubts about a wrong clock take their later ends, but none before a recovery that has lost the record of `earlier`."""
     def recoveries(doubts: Doubts) -> set[tuple]:
-        return {(doubt["id"], doubt["reported"]) for doubt in doubts.entries if doubt["cause"] == "recovery"}
+        return {(doubt["id"], doubt["reported"], doubt["until"]) for doubt in doubts.entries if doubt["cause"] == "recovery"}
 
     def is_wrong_clock(doubt: dict) -> bool:
         return doubt["cause"] == "unitKey" and "key" not in doubt and not _is_marker(doubt)
@@ -68,11 +68,14 @@ def _with_later_ends(earlier: Doubts, newest: Doubts) -> list[dict]:
     def with_later_end(doubt: dict) -> dict:
         ends = [known["until"] for known in newest.entries
                 if is_wrong_clock(known) and (known["id"], known["reported"]) == (doubt["id"], doubt["reported"])]
-        return doubt | {"until": max(ends)} if ends and is_wrong_clock(doubt) and doubt["until"] >= OPEN_END else doubt
+        return doubt | {"until": max(ends + not_before)} if ends and is_wrong_clock(doubt) and doubt["until"] >= OPEN_END else doubt
 
-    further = recoveries(newest) - recoveries(earlier)
-    has_survived = recoveries(earlier) < recoveries(newest) and all(earlier.leaf < leaf for leaf, _ in further)
-    return [with_later_end(doubt) for doubt in earlier.entries] if has_survived else earlier.entries
+    shared = {(leaf, reported) for leaf, reported, _ in recoveries(earlier)}
+    further = {one for one in recoveries(newest) if one[:2] not in shared}
+    is_continued = len(recoveries(newest)) - len(further) == len(shared)
+    not_before = [time for leaf, reported, until in further if not is_continued or leaf <= earlier.leaf
+                  for time in (reported, until, earlier.as_of)]
+    return [with_later_end(doubt) for doubt in earlier.entries] if further else earlier.entries
 
 
 def _dropped(earlier: Doubts, later: Doubts) -> list[dict]:

@@ -3,7 +3,8 @@
 import hashlib
 
 import cbor
-from answer import COVERED, PROVISIONAL, Question, covered_answer, doubts_about, finality, judge, may_be_of_unknown_device, weakest
+from answer import (COVERED, PROVISIONAL, Question, covered_answer, doubts_about, finality, judge, may_be_of_unknown_device,
+                    may_hide_lost_records, weakest)
 from audits import Moment, audits_around, gate_opening, is_unbroken, lapse_during, last, span
 from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Evidence
 from doubts import Doubts
@@ -141,7 +142,7 @@ def _periods(question: Question) -> list[Moment]:
 
 def _stays_closed(question: Question) -> bool:
     """Whether a device that is closed as far as its evidence goes cannot have been certified again, or have handed on its key."""
-    if may_be_of_unknown_device(question):
+    if may_be_of_unknown_device(question) or may_hide_lost_records(question.evidence):
         return False
     has_later_audit = audits_around(question.evidence.audits, question.moment).after is not None
     return has_later_audit or all(_closed(question.evidence, part) == YES for part in _periods(question))

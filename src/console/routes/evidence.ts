@@ -30,7 +30,7 @@ import {
 import { proofPartsOf } from '#operations/auditor/evidence/proof-parts.js';
 import { JUST_FETCHED } from '#evidence/age/present.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
-import { judgeFetchedMoment } from '#evidence/proof/judges.js';
+import { judgeFetchedMoment } from '#evidence/proof/fetched-moment.js';
 import { readToken } from '#evidence/time-stamp-token.js';
 import { jsonHandler, Refusal, fileHandler, type RequestFields, type Handler } from '../route.js';
 import * as api from '../view/tsas/evidence-api.js';

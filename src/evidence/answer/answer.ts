@@ -126,6 +126,7 @@ export function conclude(
     isForbiddenSoFar: false,
     isOfOtherDevice: false,
     mayBeOfUnknownDevice: false,
+    mayHideLostRecords: false,
     neededForNo: null,
     isUnexplained: false,
     missing: [...missing, ...missingByDoubts(doubts)],

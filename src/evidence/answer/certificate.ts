@@ -11,7 +11,7 @@ import { findingsOfCertificate, type DoubtSources } from './findings.js';
 import { leapTableOf } from './leap-seconds.js';
 import type { StepFacts } from './next-step.js';
 
-/** The answer of `judgeCertificate`, with the audit that it is about. */
+/** The answer about a certificate, with the audit that it is about. */
 export interface JudgedCertificate extends Judged {
   readonly audit: VerifiedBundle;
 }

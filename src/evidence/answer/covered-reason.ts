@@ -35,9 +35,9 @@ export function coveredReasons(judged: Covered, finalOn: TaiNs | null = null): r
 }
 
 /** Most readers of an overdue answer hold a good proof that has only grown old, so they first learn what it answered on its own date. */
-function formerAnswerReasons({ formerly, record = null }: Covered): readonly Reason[] {
+function formerAnswerReasons({ formerly, signer, record = null }: Covered): readonly Reason[] {
   if (formerly === undefined) return [];
-  const answer = shownAnswer(formerly.answer, isConfirmed(record));
+  const answer = signer === null ? formerly.answer : shownAnswer(formerly.answer, isConfirmed(record));
   return [{ code: 'EVIDENCE_GENUINE', at: formerly.at, answer }];
 }
 

@@ -2,7 +2,7 @@
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import { amendmentKindOf, type Doubt } from '../doubts/doubt.js';
-import type { Contradiction } from '../doubts/histories.js';
+import { isLost, type Contradiction } from '../doubts/histories.js';
 import type { Reason } from '../reasons/reason.js';
 
 const codesByCause = {
@@ -14,8 +14,13 @@ const codesByCause = {
   recovery: 'RECORDS_LOST',
 } as const;
 
+export const doubtReasons = (doubt: Doubt, leapTable: LeapTable): readonly Reason[] => [
+  ...causeOfDoubt(doubt, leapTable),
+  ...(isLost(doubt) ? [{ code: 'DOUBT_OF_EARLIER_LIST', file: doubt.keptIn } as const] : []),
+];
+
 /** What caused the doubt and which period it covers, and whether people have yet to decide about it. */
-export function doubtReasons(doubt: Doubt, leapTable: LeapTable): readonly Reason[] {
+function causeOfDoubt(doubt: Doubt, leapTable: LeapTable): readonly Reason[] {
   const { cause, node, reported, since, until, proposed, amendment } = doubt;
   const values = { node, reported, since, until, leapTable };
   if (proposed === true) {

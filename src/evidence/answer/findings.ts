@@ -94,6 +94,8 @@ export interface DoubtSources {
   readonly now?: TaiNs | undefined;
   /** The closing that the files of other devices show. */
   readonly closed?: Closing | null;
+  /** The most recoveries that any other file shows. */
+  readonly recoveries?: number;
   /** A contradiction among the files of another device of the group. */
   readonly contradiction?: Contradiction | undefined;
 }

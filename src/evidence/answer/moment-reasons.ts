@@ -1,12 +1,61 @@
-/** Finds why the single audits give their answer about a moment: which device decides, and which of its parts (./parts.ts). */
+/**
+ * Chooses the reasons for the answer of the single audits about a moment: which device decides, which of its parts (./parts.ts), and what
+ * the reader can do. The row of a holder and the full description for an auditor both word the list of `momentReasons`.
+ */
 
+import type { TaiNs } from '#base/time/types.js';
+import { settlementTime } from '../age/settlement.js';
 import { claimedMoment } from '../moment/accuracy.js';
-import { isFromTwoSites } from '../moment/facts.js';
+import { countsRestrictions, isFromTwoSites } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed } from '../moment/recording.js';
-import { hasReason, type Reason } from '../reasons/reason.js';
-import { doubtReasons } from './doubt-reasons.js';
+import { distinctReasons, hasReason, type Reason } from '../reasons/reason.js';
+import { coveredReasons } from './covered-reason.js';
+import { contradictionReasons, doubtReasons } from './doubt-reasons.js';
 import { listParts, recordReasons, signerReasons, type Part } from './parts.js';
+
+export function momentReasons(judged: JudgedMoment): readonly Reason[] {
+  const causes = judged.covered
+    ? coveredReasons(judged, finalOn(judged))
+    : [...momentCause(judged), ...undecidedReasons(judged)];
+  return distinctReasons([
+    ...(lacksFinalEvidence(judged) ? [{ code: 'ADD_FINAL_EVIDENCE' } as const] : []),
+    ...causes,
+    ...(lacksEvidence(judged) ? [{ code: 'CHECK_AGAIN' } as const] : []),
+    ...groundReasons(judged),
+    ...contradictionReasons(judged.doubts.contradiction),
+  ]);
+}
+
+/** Whether the answer is Not shown because a part of the evidence is missing, which a newer proof file may have. */
+function lacksEvidence(judged: JudgedMoment): boolean {
+  const { answer, mayBeForbidden, clock, doubts, failure, group, signer, unexplained } = judged;
+  if (answer !== 'notShown' || mayBeForbidden || doubts.closed !== undefined) return false;
+  if (signer?.registered === false && signer.because === 'UNITS_NOT_GIVEN') return true;
+  if (group.some(({ state }) => state === 'notGiven')) return true;
+  if (judged.isOfOtherDevice) return false;
+  return (
+    unexplained !== null || failure?.time === null || (!clock.vouched && clock.because === 'NO_AUDIT_AFTER')
+  );
+}
+
+/** The closing itself settles nothing, because a doubts file does not show a stop that was recorded late. */
+function lacksFinalEvidence({ doubts, missing, record, askAgainAt }: JudgedMoment): boolean {
+  if (doubts.closed === undefined || missing.includes('record')) return false;
+  return (
+    missing.length > 0 ||
+    askAgainAt !== undefined ||
+    (record?.recorded === false && record.askAgainAt !== undefined)
+  );
+}
+
+/** Null for audits of early versions, whose answer no later evidence makes final. */
+function finalOn(judged: JudgedMoment): TaiNs | null {
+  const { withoutInterlock, inForce } = judged;
+  return withoutInterlock || (inForce !== null && countsRestrictions(inForce))
+    ? settlementTime(judged)
+    : null;
+}
 
 /** In a group, the parts describe one device, and so does what they lack. */
 export const decidingDevice = (judged: JudgedMoment): JudgedMoment =>
@@ -35,6 +84,7 @@ export function deviceCause(judged: JudgedMoment): readonly Reason[] {
   if (doubt !== undefined) return doubtReasons(doubt, judged.leapTable);
   if (judged.isOfOtherDevice) return otherDeviceCause(judged);
   const unproven = findUnprovenNo(judged);
+  if (unproven !== undefined && judged.unexplained === 'recovery') return [{ code: 'RECOVERY_UNEXPLAINED' }];
   if (unproven !== undefined) return [{ code: 'OTHER_DEVICE_POSSIBLE', quoted: unproven.reasons }];
   const decisive = findDecisivePart(judged);
   if (decisive !== undefined) return decisive.reasons;
@@ -63,7 +113,7 @@ export const findUnprovenNo = (judged: JudgedMoment): Part | undefined =>
   judged.mayBeForbidden ? listParts(judged).find(({ answer }) => answer === 'no') : undefined;
 
 /** Which other evidence could decide. Empty unless this evidence is of another device, or may lack a record that would take back a No. */
-export function undecidedReasons(judged: JudgedMoment): readonly Reason[] {
+function undecidedReasons(judged: JudgedMoment): readonly Reason[] {
   const { answer, mayBeForbidden, signer } = judged;
   const hasOtherSigner =
     signer?.registered === false && ['ANOTHER_SIGNER', 'NO_AUDIT_BEFORE'].includes(signer.because);
@@ -81,6 +131,7 @@ export function undecidedReasons(judged: JudgedMoment): readonly Reason[] {
 
 function adviceToDecide(judged: JudgedMoment, own: JudgedMoment): readonly Reason[] {
   const { askAgainAt, isOfAnotherMoment, signer, leapTable } = judged;
+  if (askAgainAt === undefined && own.unexplained === 'recovery') return [{ code: 'ADD_CURRENT_DOUBTS' }];
   // No date can be named, because a stopped TSA may get no further record until its release.
   if (askAgainAt === undefined) return [{ code: 'CHECK_AGAINST_LOG' }];
   if (!isOfAnotherMoment) return [{ code: 'CHECK_WITH_LATER_EVIDENCE', at: askAgainAt, leapTable }];
@@ -98,12 +149,20 @@ export type Grounds = Pick<
 export function groundReasons(grounds: Grounds): readonly Reason[] {
   const { answer, basis, record, leapTable, disprovedAccuracy, wrongClock } = grounds;
   // The record could lift the doubt of a stolen unit, so the reader must learn why it does not.
-  if (basis === null)
-    return answer === 'inDoubt' && record?.recorded === false ? recordReasons(record, leapTable) : [];
+  if (basis === null && answer === 'inDoubt' && record?.recorded === false)
+    return [...recordReasons(record, leapTable), ...adviceAboutRecord(grounds)];
+  if (basis === null) return adviceAboutRecord(grounds);
   const reasons: Reason[] = [];
   if (basis !== 'unknown' && record === null) reasons.push({ code: 'YES_BASIS', basis });
   if (basis !== 'unknown' && record !== null) reasons.push(...recordReasons(record, leapTable));
   if (wrongClock) reasons.push({ code: 'WRONG_CLOCK_REPORTED', at: wrongClock.reported, leapTable });
   if ((disprovedAccuracy?.stated ?? 0n) > 0n) reasons.push({ code: 'ACCURACY_DISPROVED' });
   return reasons;
+}
+
+/** A token that is very new has its own advice in `recordReasons`. */
+function adviceAboutRecord({ answer, record }: Grounds): readonly Reason[] {
+  if (record?.recorded !== false || (answer !== 'notShown' && answer !== 'inDoubt')) return [];
+  if (record.because === 'LIST_NOT_GIVEN') return [{ code: 'ADD_LIST' }];
+  return record.because === 'NOT_ON_RECORD' && record.askAgainAt === undefined ? [{ code: 'ASK_TSA' }] : [];
 }

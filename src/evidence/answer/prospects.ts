@@ -15,7 +15,7 @@ export const bestProspect = (withoutInterlock: boolean, isTokenConfirmed: boolea
 });
 
 export type Prospects = Pick<JudgedMoment, 'missing' | 'withoutInterlock'> &
-  Partial<Pick<JudgedMoment, 'record' | 'inForce'>>;
+  Partial<Pick<JudgedMoment, 'record' | 'inForce' | 'signer'>>;
 
 /** Empty unless the answer is provisional, and can become final. */
 export function prospectReasons({
@@ -23,8 +23,10 @@ export function prospectReasons({
   withoutInterlock,
   record = null,
   inForce = null,
+  signer,
 }: Prospects): readonly Reason[] {
-  if (missing.length === 0) return [];
+  // Only a token is confirmed or not, so what the answer about a time can become needs no mention.
+  if (missing.length === 0 || signer === null) return [];
   // No later evidence supplies a missing record, or settles the permission of an audit that does not count restrictions.
   const isNeverSettled = !withoutInterlock && inForce !== null && !countsRestrictions(inForce);
   if (missing.includes('record') || isNeverSettled) return [];

@@ -30,20 +30,6 @@ export const byGravity = [
   'altered',
 ] as const;
 
-/**
- * Several pieces of evidence about the same device and token. What speaks against the token counts, whichever evidence shows it. Otherwise
- * the evidence that shows the most counts.
- */
-const ofEvidence: readonly Answer[] = [
-  'altered',
-  'no',
-  'inDoubt',
-  'yesWithoutInterlock',
-  'yes',
-  'provisional',
-  'notShown',
-];
-
 /** Several devices that may each have made the token. A No comes last, because it says nothing against a token of another device. */
 const ofDevices: readonly Answer[] = [
   'altered',
@@ -55,20 +41,6 @@ const ofDevices: readonly Answer[] = [
   'no',
 ];
 
-/**
- * Brackets that cannot be read together, such as those from before and after a recovery. A provisional answer comes last, because any other
- * answer may rest on the very records that it still awaits.
- */
-const ofSeparateBrackets: Readonly<Record<Answer, number>> = {
-  altered: 0,
-  no: 0,
-  yes: 0,
-  yesWithoutInterlock: 0,
-  inDoubt: 1,
-  notShown: 1,
-  provisional: 2,
-};
-
 const inOrderOf =
   <T>(order: readonly T[]) =>
   (a: T, b: T): number =>
@@ -76,7 +48,4 @@ const inOrderOf =
 
 export const leastGraveFirst = inOrderOf(byGravity);
 export const gravestFirst = inOrderOf(byGravity.toReversed());
-export const decidingEvidenceFirst = inOrderOf(ofEvidence);
 export const decidingDeviceFirst = inOrderOf(ofDevices);
-export const decidingBracketFirst = (a: Answer, b: Answer): number =>
-  ofSeparateBrackets[a] - ofSeparateBrackets[b];

@@ -6,88 +6,72 @@
  *   the new TAA serves                   [─────────────────────────]
  *   whose no counts      [───── old ─────][─ both ─][───── new ─────]
  *
- * Invariant: a yes of one TAA stands unless another TAA objects for a time at which it served the TSA, or no TAA has the token on record
- * although its key was stolen or a serving TAA demands the record. The reason names every other TAA, so a file that is left out shows.
+ * ./from-facts.ts decides. This file adds the thefts that each TAA knows, and lets the reason name every other TAA, so that a file which is
+ * left out shows.
  */
 
+import { hexOf } from '#base/bytes.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
-import type { TaiNs } from '#base/time/types.js';
-import { overdueLast } from '../age/overdue.js';
-import type { Doubt } from '../doubts/doubt.js';
-import { areSameReasons, distinctReasons, findReason, hasReason, type Reason } from '../reasons/reason.js';
+import { areSameReasons, findReason, hasReason, type Reason } from '../reasons/reason.js';
 import { isCovered, isYes } from './answer.js';
 import { doubtReasons } from './doubt-reasons.js';
 import { MAX_DOUBTS_AGE } from './findings.js';
-import { leastGraveFirst } from './rankings.js';
-import {
-  byPrecedence,
-  confirmedFirst,
-  isUnrelated,
-  withReasons,
-  type TaaName,
-  type Verdict,
-} from './token-verdict.js';
-
-/** A report in force that a unit's key was stolen. */
-export interface Theft {
-  readonly doubt: Doubt;
-  readonly knownAt: TaiNs;
-  /** The doubts files that prove it. */
-  readonly files: readonly Uint8Array[];
-}
+import { answerFromFacts, isServed } from './from-facts.js';
+import type { Theft } from './theft.js';
+import { noFacts, objection } from './token-facts.js';
+import { bareVerdict, isUnrelated, withReasons, type TaaName, type Verdict } from './token-verdict.js';
 
 export interface TaaAnswer {
   readonly taa: TaaName;
   /** Null if no unit in its evidence signed the token. */
   readonly verdict: Verdict | null;
-  /** Of the key that `keyAtStake` names. A thief chooses the date, so it counts even if this TAA has nothing else about the token. */
-  readonly theft: Theft | null;
+  /** Of the keys that `keysAtStake` names. A thief chooses the date, so a theft counts even if this TAA has nothing else about the token. */
+  readonly thefts: readonly Theft[];
+  /** The program itself has searched this TAA's log, so no sender has chosen its evidence. */
+  readonly isFromLog?: boolean | undefined;
 }
 
-const isOnRecord = (verdict: Verdict | null): boolean => verdict?.recordedAt !== undefined;
+const isOnRecord = (verdict: Verdict | null): boolean => verdict?.facts?.isRecorded === true;
 
-/** The key whose theft would count against the token; null if none would, or if one TAA has already judged that. */
-export const keyAtStake = (verdicts: readonly (Verdict | null)[]): Uint8Array | null =>
-  verdicts.length < 2 || verdicts.some(isOnRecord)
-    ? null
-    : (verdicts.find((verdict) => verdict?.stance !== undefined)?.stance?.key ?? null);
+const hasServed = (verdict: Verdict | null): boolean => isServed(verdict?.facts?.service ?? 'notShown');
+
+/**
+ * The keys whose theft would count against the token. Two TAAs may have registered one key in two encodings. Empty if no theft would count,
+ * or if the only TAA has already judged that.
+ */
+export function keysAtStake(verdicts: readonly (Verdict | null)[]): readonly Uint8Array[] {
+  if (verdicts.length < 2 || verdicts.some(isOnRecord)) return [];
+  const keys = verdicts.flatMap((verdict) => verdict?.facts?.key ?? []);
+  return [...new Map(keys.map((key) => [hexOf(key), key])).values()];
+}
 
 /** Whether a proof needs the files of this TAA to give the same answer, even if the TAA does not decide it. */
-export const hasWeight = ({ verdict }: TaaAnswer): boolean =>
-  verdict?.stance?.isServed === true || isOnRecord(verdict);
+export const hasWeight = ({ verdict }: TaaAnswer): boolean => hasServed(verdict) || isOnRecord(verdict);
 
 /** Null if no TAA knows the signer. */
 export function combineAnswers(answers: readonly TaaAnswer[]): Verdict | null {
-  const isRecorded = answers.some(({ verdict }) => isOnRecord(verdict));
-  const given = answers
-    .flatMap(({ taa, verdict }) => (verdict === null ? [] : { ...verdict, taa }))
-    .sort(bestFirst);
-  const [best] = given;
-  if (best === undefined || answers.length === 1) return best ?? null;
-  const serving = given.filter(({ stance }) => stance?.isServed === true);
-  const deciding =
-    given.find(({ answer }) => answer === 'altered') ??
-    serving.flatMap(withObjectionFirst).sort(byPrecedence)[0] ??
-    (isRecorded ? undefined : answers.flatMap((one) => verdictOfTheft(one, best))[0]) ??
-    (isRecorded ? undefined : serving.find(({ stance }) => stance?.needsRecord === true)) ??
-    (isCovered(best.answer) ? best : (serving[0] ?? best));
+  const given = answers.flatMap(({ taa, verdict }) => (verdict === null ? [] : { ...verdict, taa }));
+  if (answers.length === 1) return given[0] ?? null;
+  const tsa = given.find((verdict) => verdict.tsa !== null)?.tsa ?? null;
+  const thefts = answers.flatMap((one) => one.thefts.map((theft) => verdictOfTheft(theft, one, tsa)));
+  const deciding = answerFromFacts(
+    [...given, ...thefts, ...unheardTaas(answers)].map((verdict) => ({ verdict })),
+  )?.verdict;
+  if (deciding === undefined) return null;
+  const isRecorded = isOnRecord(deciding);
   const others = answers.filter(({ taa }) => taa !== deciding.taa);
   const remarks = others.flatMap((other) => [
     remarkOn(other, deciding, isRecorded),
     ...(isCovered(deciding.answer) && !isRecorded ? remarkOnAge(other, deciding) : []),
   ]);
-  const missingLists = isRecorded ? [] : given.flatMap((verdict) => verdict.missingLists ?? []);
-  const [theftReportedAt] = given.flatMap((verdict) => verdict.theftReportedAt ?? []);
   // The reasons of the deciding TAA already name its own contradiction.
   const unnamed = hasReason(deciding.reasons, 'DOUBTS_CONTRADICT') ? others : answers;
   return {
-    ...(theftReportedAt !== undefined && { theftReportedAt }),
     ...withReasons(deciding, [...remarks, ...unnamed.flatMap(remarkOnContradiction)]),
-    ...(missingLists.length > 0 && { missingLists }),
     otherTaas: others.map(({ taa, verdict }) => ({
       ...taa,
       answer: verdict?.answer ?? 'noEvidence',
-      isServed: verdict?.stance?.isServed === true,
+      isServed: hasServed(verdict),
     })),
   };
 }
@@ -98,37 +82,35 @@ function remarkOnContradiction({ taa, verdict }: TaaAnswer): readonly Reason[] {
   return contradiction === undefined ? [] : [{ ...contradiction, taa: taa.name }];
 }
 
-/** The order in which the verdicts count if no TAA that served the TSA objects. */
-const bestFirst = (a: Verdict, b: Verdict): number =>
-  Number(isUnrelated(a)) - Number(isUnrelated(b)) ||
-  leastGraveFirst(a.answer, b.answer) ||
-  overdueLast(a, b) ||
-  confirmedFirst(a, b) ||
-  Number(isOnRecord(b)) - Number(isOnRecord(a)) ||
-  Number((b.knownAt ?? 0n) - (a.knownAt ?? 0n));
-
-/** Empty without an objection. The verdict's own reasons may name only a theft, or a gap in the published periods. */
-function withObjectionFirst(verdict: Verdict): readonly Verdict[] {
-  const objection = verdict.stance?.objection ?? null;
-  if (objection === null) return [];
-  return [{ ...verdict, reasons: distinctReasons([...objection, ...verdict.reasons]) }];
+/**
+ * Whoever sends files can leave out those of the TAA that served, and send the No of the TAA that the TSA had left. So beside such a No, a
+ * TAA without evidence about the token says that nothing is shown.
+ */
+function unheardTaas(answers: readonly TaaAnswer[]): readonly Verdict[] {
+  if (!answers.some(({ verdict, isFromLog }) => verdict?.answer === 'no' && isFromLog !== true)) return [];
+  return answers
+    .filter(({ verdict, isFromLog }) => isFromLog !== true && (verdict === null || isUnrelated(verdict)))
+    .map(({ taa }) => ({
+      ...bareVerdict('notShown', [
+        { code: 'OTHER_TAA_NOT_HEARD', taa: taa.name },
+        { code: 'ASK_FOR_PROOF', taa: taa.name },
+      ]),
+      taa,
+    }));
 }
 
-/** Empty unless this TAA knows that the token's key was stolen. */
-function verdictOfTheft({ taa, verdict, theft }: TaaAnswer, best: Verdict): readonly Verdict[] {
-  if (theft === null) return [];
-  const { doubt, knownAt } = theft;
-  return [
-    {
-      answer: 'inDoubt',
-      reasons: [...doubtReasons(doubt, builtinLeapTable), { code: 'NO_TAA_HAS_RECORD' }],
-      tsa: verdict?.tsa ?? best.tsa,
-      device: verdict?.device ?? doubt.devices[0] ?? null,
-      knownAt,
-      taa,
-      ...(doubt.proposed && { awaitsDecision: true }),
-    },
-  ];
+/** @param tsa as another TAA names it */
+function verdictOfTheft({ doubt, knownAt }: Theft, { taa, verdict }: TaaAnswer, tsa: string | null): Verdict {
+  return {
+    answer: 'inDoubt',
+    reasons: [...doubtReasons(doubt, builtinLeapTable), { code: 'NO_TAA_HAS_RECORD' }],
+    tsa: verdict?.tsa ?? tsa,
+    device: verdict?.device ?? doubt.devices[0] ?? null,
+    knownAt,
+    taa,
+    facts: { ...noFacts, objections: [objection('theft', 'everywhere')], doubtsAsOf: knownAt },
+    ...(doubt.proposed && { awaitsDecision: true }),
+  };
 }
 
 function remarkOn(
@@ -137,21 +119,25 @@ function remarkOn(
   isRecorded: boolean,
 ): Reason {
   if (verdict === null) return { code: 'OTHER_TAA_NOT_HEARD', taa };
-  const { answer, reasons, stance, device } = verdict;
+  const { answer, reasons, facts = noFacts, knownAt } = verdict;
   if (isYes(answer)) return { code: 'OTHER_TAA_ANSWERS', taa, answer: 'yes', quoted: [] };
-  if (device !== null && stance?.isServed !== true) return { code: 'OTHER_TAA_NOT_SERVING', taa, answer };
+  // A verdict without a date says only why there is no evidence.
+  if (knownAt !== null && !hasServed(verdict)) return { code: 'OTHER_TAA_NOT_SERVING', taa, answer };
   const agrees =
     areSameReasons(reasons, deciding.reasons) || (isCovered(answer) && answer === deciding.answer);
   if (agrees) return { code: 'OTHER_TAA_ANSWERS', taa, answer, quoted: [] };
-  if (isRecorded && stance?.objection === null && (stance.needsRecord || answer === 'inDoubt'))
-    return { code: 'RECORD_COUNTS_FOR_OTHER_TAA', taa };
+  const kinds = facts.objections.map(({ kind }) => kind);
+  const lacksOnlyRecord =
+    kinds.length > 0 && kinds.every((kind) => kind === 'theft' || kind === 'missingRecord');
+  if (isRecorded && lacksOnlyRecord) return { code: 'RECORD_COUNTS_FOR_OTHER_TAA', taa };
   return { code: 'OTHER_TAA_ANSWERS', taa, answer, quoted: reasons };
 }
 
 /** An old list of doubts would not show a later theft, so the reader must learn its date. */
 function remarkOnAge({ taa: { name: taa }, verdict }: TaaAnswer, { knownAt }: Verdict): readonly Reason[] {
-  const asOf = verdict?.stance?.doubtsAsOf;
+  if (verdict?.facts?.key == null) return [];
+  const asOf = verdict.facts.doubtsAsOf;
   if (asOf === null) return [{ code: 'OTHER_TAA_DOUBTS_MISSING', taa }];
-  if (asOf === undefined || (knownAt ?? asOf) - asOf <= MAX_DOUBTS_AGE) return [];
+  if ((knownAt ?? asOf) - asOf <= MAX_DOUBTS_AGE) return [];
   return [{ code: 'OTHER_TAA_DOUBTS_OLD', taa, at: asOf }];
 }

@@ -4,25 +4,21 @@
  */
 
 import type { PosixSeconds } from '#base/calendar.js';
-import { sha256 } from '#base/crypto.js';
 import type { TaiNs } from '#base/time/types.js';
-import { overdueLast, type Overdue } from '../age/overdue.js';
+import type { Overdue } from '../age/overdue.js';
 import type { Closing } from '../doubts/closing.js';
 import type { AuditAnchor } from '../moment/anchors.js';
 import type { Basis } from '../moment/basis.js';
-import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
 import type { RecordAnswer } from '../moment/recording.js';
 import { settlementTime } from '../age/settlement.js';
-import { distinctReasons, type Reason, type Refusal } from '../reasons/reason.js';
+import { areSameReasons, distinctReasons, type Reason, type Refusal } from '../reasons/reason.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 import { answerOfRefusal, type Answer, type Judged } from './answer.js';
-import { coveredReasons } from './covered-reason.js';
-import { contradictionReasons } from './doubt-reasons.js';
-import { groundReasons, momentCause, undecidedReasons, type Grounds } from './moment-reasons.js';
+import { momentReasons, type Grounds } from './moment-reasons.js';
 import { bestProspect } from './prospects.js';
-import { decidingEvidenceFirst } from './rankings.js';
-import { objectionAmong, theftAmong, type Stance } from './stance.js';
+import { theftAmong } from './theft.js';
+import { factsOfMoment, weightOf, type TokenFacts } from './token-facts.js';
 import { tsaNameIn } from './tsa-name.js';
 
 /** A TAA that a check trusts. */
@@ -61,6 +57,8 @@ export interface Verdict {
   readonly mayBeForbidden?: true;
   /** The evidence is of a device that is not shown to have had the token's key, or its audits are of other moments or do not verify. */
   readonly isOfOtherDevice?: true;
+  /** None of the units that the evidence proves is the token's. For a document, that is no evidence at all. */
+  readonly isSignerUnknown?: true;
   /** It is in doubt only by a proposal, about which people have yet to decide. */
   readonly awaitsDecision?: true;
   /** When the key that signed the token was reported stolen. A token that is on record keeps its yes. */
@@ -74,8 +72,8 @@ export interface Verdict {
   readonly certificateEnds?: PosixSeconds;
   /** The hourly list files that could show its record, and are not given. Empty if no evidence file says that there may be any. */
   readonly missingLists?: readonly string[];
-  /** Present if a registered unit signed the token. */
-  readonly stance?: Stance;
+  /** What the evidence behind this verdict proves. Absent if no evidence stands behind it. */
+  readonly facts?: TokenFacts;
   /** The TAA whose evidence decided. A judge that knows only one TAA may leave it out. */
   readonly taa?: TaaName;
   /** Present if the check has several TAAs. */
@@ -125,43 +123,36 @@ export const isUnrelated = (
   verdict: Partial<Pick<Verdict, 'isOfOtherDevice'>> & { readonly answer: string },
 ): boolean => verdict.answer === 'notShown' && verdict.isOfOtherDevice === true;
 
-type Ranked = Pick<Verdict, 'answer' | 'overdue' | 'isConfirmed'>;
-
-export const confirmedFirst = (a: Ranked, b: Ranked): number =>
-  Number(b.isConfirmed === true) - Number(a.isConfirmed === true);
-
-/** Orders the verdicts of several pieces of evidence about one token. The first decides. */
-export const byPrecedence = (a: Ranked, b: Ranked): number =>
-  decidingEvidenceFirst(a.answer, b.answer) || overdueLast(a, b) || confirmedFirst(a, b);
+/** Whether either verdict can stand for the other, also beside the evidence of further TAAs. */
+export const saysTheSame = (a: Verdict, b: Verdict): boolean =>
+  a.answer === b.answer &&
+  a.isSignerUnknown === b.isSignerUnknown &&
+  areSameReasons(a.reasons, b.reasons) &&
+  weightOf(a.facts) === weightOf(b.facts);
 
 /** The same verdict or outcome, with further reasons after its own. */
-export const withReasons = <T extends Outcome>(outcome: T, further: readonly Reason[]): T =>
+export const withReasons = <T extends Pick<Verdict, 'reasons'>>(outcome: T, further: readonly Reason[]): T =>
   further.length === 0 ? outcome : { ...outcome, reasons: distinctReasons([...outcome.reasons, ...further]) };
 
-/** Shortens the result of `judgeMoment` for a token to what fits a row. */
+/** Shortens the answer of the single audits to what fits a row. */
 export function summariseMoment(judged: JudgedMoment | MomentRefusal): Verdict {
   if (!judged.ok) return unverifiedEvidence(judged, answerOfRefusal(judged.codes) ?? 'notShown');
-  const { device, knownAt, signer, doubts } = judged;
-  const reasons = judged.covered
-    ? coveredReasons(judged, finalOn(judged))
-    : distinctReasons([...momentCause(judged), ...undecidedReasons(judged)]);
-  const outcome = summariseGrounds(judged, [
-    ...(lacksFinalEvidence(judged) ? [{ code: 'ADD_FINAL_EVIDENCE' } as const] : []),
-    ...reasons,
-    ...(lacksEvidence(judged) ? [{ code: 'CHECK_AGAIN' } as const] : []),
-  ]);
+  const { device, knownAt, signer, isOfOtherDevice } = judged;
+  const outcome = summariseGrounds(judged, momentReasons(judged));
   // The outcome has a time of its own if the token's record may still be on its way.
   const askAgainAt = outcome.askAgainAt ?? nextEvidenceAt(judged);
+  const facts = factsOfMoment(judged);
   return {
-    ...withReasons(outcome, contradictionReasons(doubts.contradiction)),
-    ...findStance(judged, reasons),
+    ...outcome,
+    ...(facts.key && theftAmong([...judged.stolenUnits, ...judged.doubts.standing], facts.key)),
+    facts,
     // An unrelated TSA must not be named as the maker of the token.
-    tsa: judged.isOfOtherDevice ? null : tsaNameIn(judged),
-    device,
+    tsa: isOfOtherDevice ? null : tsaNameIn(judged),
+    device: isOfOtherDevice ? null : device,
     knownAt,
     ...(askAgainAt !== undefined && { askAgainAt }),
     ...(judged.mayBeForbidden && { mayBeForbidden: true as const }),
-    ...(judged.isOfOtherDevice && { isOfOtherDevice: true as const }),
+    ...(isOfOtherDevice && { isOfOtherDevice: true as const }),
     ...(signer?.registered === true && { certificateEnds: signer.unit.notAfter }),
   };
 }
@@ -174,65 +165,6 @@ function nextEvidenceAt(judged: JudgedMoment): TaiNs | undefined {
   return isUnsettled ? settlementTime(judged) : askAgainAt;
 }
 
-/** Whether the answer is Not shown because a part of the evidence is missing, which a newer proof file may have. */
-function lacksEvidence(judged: JudgedMoment): boolean {
-  const { answer, mayBeForbidden, clock, doubts, failure, group, signer, unexplained } = judged;
-  if (answer !== 'notShown' || mayBeForbidden || doubts.closed !== undefined) return false;
-  if (signer?.registered === false && signer.because === 'UNITS_NOT_GIVEN') return true;
-  if (group.some(({ state }) => state === 'notGiven')) return true;
-  if (judged.isOfOtherDevice) return false;
-  return (
-    unexplained !== null || failure?.time === null || (!clock.vouched && clock.because === 'NO_AUDIT_AFTER')
-  );
-}
-
-/** The closing itself settles nothing, because a doubts file does not show a stop that was recorded late. */
-function lacksFinalEvidence({ doubts, missing, record, askAgainAt }: JudgedMoment): boolean {
-  if (doubts.closed === undefined || missing.includes('record')) return false;
-  return (
-    missing.length > 0 ||
-    askAgainAt !== undefined ||
-    (record?.recorded === false && record.askAgainAt !== undefined)
-  );
-}
-
-function findStance(
-  judged: JudgedMoment,
-  reasons: readonly Reason[],
-): Pick<Verdict, 'stance' | 'theftReportedAt'> {
-  const { answer, covered, group, record, leapTable } = judged;
-  const all = [judged, ...group.flatMap((member) => member.judged ?? [])];
-  const [unit] = all.flatMap(({ signer }) => (signer?.registered === true ? signer.unit : []));
-  if (unit === undefined) return {};
-  const key = sha256(unit.spki);
-  const failing = covered
-    ? []
-    : [judged, ...group.flatMap((member) => (member.state === 'notCleared' && member.judged) || [])];
-  const doubts = failing.flatMap((one) => one.doubts.standing);
-  // Without its doubts file, a stolen key of the device or a recovery gives only "not shown".
-  const isUnexplained = failing.some(({ unexplained }) => unexplained !== null);
-  // Otherwise old evidence of this TAA would clear the way for the yes of another.
-  const isAgainst = answer === 'no' || judged.mayBeForbidden === true || isUnexplained;
-  return {
-    ...theftAmong([...judged.stolenUnits, ...judged.doubts.standing], key),
-    stance: {
-      key,
-      isServed: all.some(({ isServed }) => isServed),
-      needsRecord: record?.recorded === false,
-      objection: isAgainst ? reasons : objectionAmong(doubts, key, leapTable),
-      doubtsAsOf: judged.doubts.asOf,
-    },
-  };
-}
-
-/** Null for audits of early versions, whose answer no later evidence makes final. */
-function finalOn(judged: JudgedMoment): TaiNs | null {
-  const { withoutInterlock, inForce } = judged;
-  return withoutInterlock || (inForce !== null && countsRestrictions(inForce))
-    ? settlementTime(judged)
-    : null;
-}
-
 export type Outcome = Omit<Verdict, keyof typeof unattributed>;
 
 /** What a row says about an answer, whether it comes from a bracket or from a coverage statement. */
@@ -243,7 +175,7 @@ export function summariseGrounds(
   const { answer, basis, record, doubts, disprovedAccuracy, overdue } = judged;
   return {
     answer,
-    reasons: distinctReasons([...reasons, ...groundReasons(judged), ...adviceAboutRecord(judged)]),
+    reasons,
     ...(basis !== null && { basis }),
     ...(overdue && { overdue }),
     ...(doubts.closed && { closed: doubts.closed }),
@@ -251,13 +183,6 @@ export function summariseGrounds(
     ...((disprovedAccuracy?.stated ?? 0n) > 0n && { isAccuracyDisproved: true }),
     ...(record && recordFields(record)),
   };
-}
-
-/** A token that is very new has its own advice in `recordReasons`. */
-function adviceAboutRecord({ answer, record }: Grounds): readonly Reason[] {
-  if (record?.recorded !== false || (answer !== 'notShown' && answer !== 'inDoubt')) return [];
-  if (record.because === 'LIST_NOT_GIVEN') return [{ code: 'ADD_LIST' }];
-  return record.because === 'NOT_ON_RECORD' && record.askAgainAt === undefined ? [{ code: 'ASK_TSA' }] : [];
 }
 
 function recordFields(record: RecordAnswer): Partial<Outcome> {

@@ -87,7 +87,7 @@ export interface BundleRefusal {
 }
 
 /**
- * An audit certificate whose signature and inclusion in the log are verified. `judgeCertificate` says whether
+ * An audit certificate whose signature and inclusion in the log are verified. `Verifier.checkCertificate` says whether
  * it is in doubt.
  */
 export interface VerifiedBundle extends Omit<VerifiedStatement, 'ok'> {

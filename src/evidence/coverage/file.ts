@@ -15,7 +15,9 @@ import { provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from '.
 import { readSteps, stepBody, type MembershipStep } from '../members/membership-chain.js';
 import type { MomentRefusal } from '../moment/index.js';
 import { MAX_CERTIFICATE_BYTES } from '../moment/units.js';
+import type { Reason } from '../reasons/reason.js';
 import { readUnitCertificate, type UnitCertificate } from '../time-stamp-token.js';
+import { announcedUnits, type AnnouncedUnits } from './announced.js';
 import {
   dayOf,
   decodeCoverageStatement,
@@ -92,33 +94,43 @@ function readFile(reader: CborReader): EvidenceFile {
   return file;
 }
 
+/** What the signatures in an evidence file prove. Anybody can add a certificate to a genuine file, so only those of its statements are here. */
 export interface VerifiedEvidence {
   readonly ok: true;
+  /** The file without the parts that nothing proves. */
   readonly file: EvidenceFile;
   readonly device: string;
   /** By day. */
   readonly statements: ReadonlyMap<number, CoverageStatement & { readonly proof: ProvenStatement }>;
-  /** By their hexadecimal SHA-256. None that a statement names is missing. */
+  /** Exactly those that the statements name, by their hexadecimal SHA-256. */
   readonly certificates: ReadonlyMap<string, UnitCertificate>;
   /** None of a device that a statement names is missing. */
   readonly doubts: readonly VerifiedDoubts[];
   /** The number of recoveries before its checkpoint. */
   readonly recoveries: number;
+  /** Proves nothing, and serves only the advice to a holder. */
+  readonly announced: AnnouncedUnits;
 }
 
 export interface EvidenceFileRefusal {
   readonly ok: false;
   readonly code: 'EVIDENCE_UNREADABLE' | 'EVIDENCE_NOT_PROVEN';
-  readonly message: string;
-  /** What exactly does not verify, with the codes that `judgeMoment` gives for it. */
+  readonly reason: Reason;
+  /** What exactly does not verify, with the codes that the single audits have for it. */
   readonly cause?: MomentRefusal;
 }
 
 export const notProven = (cause: MomentRefusal): EvidenceFileRefusal => ({
   ok: false,
   code: 'EVIDENCE_NOT_PROVEN',
-  message: cause.message,
+  reason: { code: 'FILE_NOT_PROVEN', refusal: cause },
   cause,
+});
+
+export const unreadable = (reason: Reason = { code: 'FILE_IS_NO_EVIDENCE' }): EvidenceFileRefusal => ({
+  ok: false,
+  code: 'EVIDENCE_UNREADABLE',
+  reason,
 });
 
 const notRecorded = (message: string): EvidenceFileRefusal =>
@@ -131,12 +143,7 @@ export function verifyEvidenceFile(
   verifier: SignatureVerifier,
 ): VerifiedEvidence | EvidenceFileRefusal {
   const file = orNull(() => decodeEvidenceFile(bytes));
-  if (file === null)
-    return {
-      ok: false,
-      code: 'EVIDENCE_UNREADABLE',
-      message: 'this is not an evidence file, or it is incomplete or of a newer version',
-    };
+  if (file === null) return unreadable();
   const { checkpoint, members, days } = file;
   const records = days.map(({ record }) => record);
   const proven = verifyLeaves({ checkpoint, ...(members && { members }) }, records, { ...trust, verifier });
@@ -149,11 +156,15 @@ export function verifyEvidenceFile(
   }
   const statements = days.flatMap((day) => provenStatementOf(day) ?? []);
   if (statements.length < days.length) return notRecorded('a statement is not one that the cluster recorded');
-  const certificates = new Map(
-    file.certificates
-      .flatMap((der) => readUnitCertificate(der) ?? [])
-      .map((unit) => [hexOf(sha256(unit.der)), unit]),
-  );
+  const named = new Set(statements.flatMap(certificatesIn));
+  const certificates = new Map<string, UnitCertificate>();
+  const unnamed: Uint8Array[] = [];
+  for (const der of file.certificates) {
+    const hash = hexOf(sha256(der));
+    const unit = named.has(hash) ? readUnitCertificate(der) : null;
+    if (unit === null) unnamed.push(der);
+    else certificates.set(hash, unit);
+  }
   const device = doubts[0]?.device;
   const isComplete = (statement: CoverageStatement): boolean =>
     statement.device === device &&
@@ -166,12 +177,17 @@ export function verifyEvidenceFile(
   );
   return {
     ok: true,
-    file,
+    file: {
+      ...file,
+      days: [...byDay.values()].map(({ proof }) => proof),
+      certificates: [...certificates.values()].map(({ der }) => der),
+    },
     device,
     statements: byDay,
     certificates,
     doubts,
     recoveries: proven.recoveries.length,
+    announced: announcedUnits(unnamed),
   };
 }
 
@@ -184,15 +200,30 @@ export const certificatesIn = ({ units }: CoverageStatement): readonly string[] 
     .flatMap(({ registrations }) => registrations)
     .flatMap(({ certificates }) => certificates.map((hash) => hexOf(hash)));
 
-/** The evidence file with only the statement of one moment's day, or else with the last one, which shows what was published. */
+/**
+ * The evidence file with only the statement of one moment's day, or else with the last one, which shows what was published. Only a statement
+ * proves a certificate, so the excerpt also keeps one that names the token's unit.
+ */
 export function excerptOfEvidence(
-  { file, statements }: VerifiedEvidence,
+  { file, statements, certificates }: VerifiedEvidence,
   { latest }: TaiInterval,
+  unit: UnitCertificate | null,
 ): Uint8Array {
+  const all = [...statements.values()];
   // The margin covers leap seconds that this program does not know.
   const wanted = new Set([dayOf(latest - MAX_MOMENT), dayOf(latest + MAX_MOMENT)]);
-  const days = [...wanted].flatMap((day) => statements.get(day)?.proof ?? []);
-  return encodeEvidenceFile({ ...file, days: days.length > 0 ? days : file.days.slice(-1) });
+  const ofMoment = [...wanted].flatMap((day) => statements.get(day) ?? []);
+  const shown = ofMoment.length > 0 ? ofMoment : all.slice(-1);
+  const hash = unit && hexOf(sha256(unit.der));
+  const namesUnit = (statement: CoverageStatement): boolean => certificatesIn(statement).includes(hash ?? '');
+  const naming = hash === null || shown.some(namesUnit) ? undefined : all.findLast(namesUnit);
+  const kept = naming === undefined ? shown : [naming, ...shown].sort((a, b) => a.day - b.day);
+  const named = new Set(kept.flatMap(certificatesIn));
+  return encodeEvidenceFile({
+    ...file,
+    days: kept.map(({ proof }) => proof),
+    certificates: [...certificates].filter(([one]) => named.has(one)).map(([, { der }]) => der),
+  });
 }
 
 function provenStatementOf(day: ProvenStatement): CoverageStatement | null {

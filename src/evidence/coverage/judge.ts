@@ -11,9 +11,12 @@ import { conclude, recordAnswer } from '../answer/answer.js';
 import { coveredReasons } from '../answer/covered-reason.js';
 import { doubtReasons } from '../answer/doubt-reasons.js';
 import { findingsOf, type Findings } from '../answer/findings.js';
+import { groundReasons } from '../answer/moment-reasons.js';
 import { recordReasons } from '../answer/parts.js';
-import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
+import { theftAmong } from '../answer/theft.js';
+import { noFacts, objection, objectionsOfDoubts, type TokenFacts } from '../answer/token-facts.js';
 import {
+  bareVerdict,
   forgedToken,
   summariseGrounds,
   withReasons,
@@ -28,8 +31,9 @@ import { weakestBasis, type Basis, wrongClockBeside } from '../moment/basis.js';
 import { hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';
 import { isConfirmed, judgeRecord, keyAtRisk, type RecordAnswer } from '../moment/recording.js';
 import { matchUnit, type UnitMatch } from '../moment/unit-match.js';
-import type { Reason } from '../reasons/reason.js';
+import { distinctReasons, type Reason } from '../reasons/reason.js';
 import { checkSignature, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
+import { isAnnounced } from './announced.js';
 import { judgeAccuracy } from './error-class.js';
 import type { VerifiedEvidence } from './file.js';
 import {
@@ -53,7 +57,7 @@ export interface EvidenceSummary {
   readonly span: TaiInterval | null;
   /** The date of the doubts. */
   readonly knownAt: TaiNs;
-  /** Whether some of its tokens also need a list file, which only an `EvidencePool` takes. */
+  /** Whether some of its tokens also need a list file. */
   readonly hasRecordingUnits: boolean;
   /** Present if the file is final, because its TAA has closed. */
   readonly closed?: Closing;
@@ -78,7 +82,7 @@ function publishedSpan({ statements }: VerifiedEvidence): TaiInterval | null {
 }
 
 /** Whether the file would cover the token if it got a final yes. */
-export const hasStatementFor = ({ statements }: VerifiedEvidence, { made }: TimeStampToken): boolean =>
+const hasStatementFor = ({ statements }: VerifiedEvidence, { made }: TimeStampToken): boolean =>
   statements.has(dayOf(made.latest)) && !isTooLong(made);
 
 interface CoverageContext {
@@ -93,7 +97,7 @@ interface CoverageContext {
   readonly isAccuracyJudged?: boolean;
 }
 
-/** @returns null if no unit in the file signed the token */
+/** @returns null if no unit that a statement names signed the token */
 export function judgeByCoverage(
   evidence: VerifiedEvidence,
   token: TimeStampToken,
@@ -109,7 +113,7 @@ export function judgeByCoverage(
   const unit = cover?.certificate ?? match.unit;
   return {
     ...(cover === null
-      ? { ...answerInGap(query), stance: stanceInGap(query) }
+      ? { ...answerInGap(query), facts: factsInGap(query) }
       : withAccuracy(answerWithin(cover, query), cover, query)),
     ...theftAmong(
       evidence.doubts.flatMap(({ doubts }) => doubts),
@@ -120,6 +124,21 @@ export function judgeByCoverage(
     knownAt: oldestDoubtsDate(evidence),
     certificateEnds: unit.notAfter,
   };
+}
+
+/**
+ * The advice for a token of a unit that the file carries, and that no statement names. Nothing proves that unit, so the verdict has no facts
+ * and names no TSA. Unless the first statement is still to come, the file is no evidence about the token. Null for any other token.
+ */
+export function adviceForAnnouncedUnit(
+  evidence: VerifiedEvidence,
+  token: TimeStampToken,
+  context: CoverageContext,
+): Verdict | null {
+  if (!isAnnounced(evidence.announced, token)) return null;
+  const { reasons, askAgainAt } = answerInGap({ ...context, evidence, token });
+  const verdict: Verdict = { ...bareVerdict('notShown', reasons), isOfOtherDevice: true };
+  return askAgainAt === undefined ? { ...verdict, isSignerUnknown: true } : { ...verdict, askAgainAt };
 }
 
 interface Query extends CoverageContext {
@@ -263,21 +282,14 @@ function answerWithin(cover: Cover, query: Query): Outcome {
   const [doubt] = doubts.standing;
   const leapTable = builtinLeapTable;
   const beside = wrongClockBeside(basis, [...group.values()].flat());
-  const key = sha256(cover.certificate.spki);
-  const objection = objectionAmong(doubts.standing, key, leapTable);
-  const outcome = (reasons: readonly Reason[]): Outcome => ({
-    ...summariseGrounds(
-      { ...judged, basis, record, leapTable, ...beside },
-      doubt ? doubtReasons(doubt, leapTable) : reasons,
-    ),
-    stance: {
-      key,
-      isServed: true,
-      needsRecord: record?.recorded === false,
-      objection,
-      doubtsAsOf: doubts.asOf,
-    },
-  });
+  const grounds = { ...judged, basis, record, leapTable, ...beside };
+  const outcome = (reasons: readonly Reason[]): Outcome => {
+    const causes = doubt ? doubtReasons(doubt, leapTable) : reasons;
+    return {
+      ...summariseGrounds(grounds, distinctReasons([...causes, ...groundReasons(grounds)])),
+      facts: factsWithin(cover, record, doubts),
+    };
+  };
   if (record?.recorded !== false) {
     const found = outcome(coveredReasons({ ...judged, record }));
     if (!mayBeSparedByGapProof(doubts)) return found;
@@ -287,6 +299,24 @@ function answerWithin(cover: Cover, query: Query): Outcome {
     .filter((id) => !lists.some(({ device, hour }) => device === id && hour === hourOf(token)))
     .map((id) => listFileName(id, hourOf(token)));
   return { ...outcome(recordReasons(record, leapTable)), ...(missingLists.length > 0 && { missingLists }) };
+}
+
+function factsWithin({ certificate }: Cover, record: RecordAnswer | null, doubts: Findings): TokenFacts {
+  const key = sha256(certificate.spki);
+  const ofDoubts = objectionsOfDoubts(doubts.standing, key, 'ifServed', builtinLeapTable);
+  return {
+    ...noFacts,
+    key,
+    service: 'proven',
+    objections: [
+      ...ofDoubts,
+      ...(record?.recorded === false ? [objection('missingRecord', 'ifServed')] : []),
+    ],
+    isRecorded: record?.recorded === true,
+    isClockVouched: !ofDoubts.some(({ kind }) => kind === 'doubt'),
+    isSettled: true,
+    doubtsAsOf: doubts.asOf,
+  };
 }
 
 /** A bracket shows which node audited when, and so may show that a doubt about certificates does not concern the token. */
@@ -321,7 +351,8 @@ function basisWithin({ unit: { recording, withoutInterlock, group, bases }, mome
 }
 
 /** Covered periods on both sides of a gap prove the service. Only those of the token's day count, because a proof file keeps no other day. */
-function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
+function factsInGap({ evidence, token, match, lists }: Query): TokenFacts {
+  const { made } = token;
   const key = sha256(match.unit.spki);
   const isOfKey = (hash: Uint8Array): boolean =>
     equalBytes(evidence.certificates.get(hexOf(hash))?.spki ?? hash, match.unit.spki);
@@ -329,18 +360,27 @@ function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
     registrations.some(({ certificates }) => certificates.some(isOfKey)),
   );
   const periods = units.flatMap((unit) => unit.periods);
-  const doubts = evidence.doubts
-    .filter(({ device }) => device === evidence.device || units.some(({ group }) => group.includes(device)))
-    .flatMap((file) =>
-      doubtsAbout(file.doubts, { device: file.device, moment: made, tokenKey: key, certificates: [] }),
-    );
+  // The doubts of a device that had given the key away before that day say nothing about the token.
+  const holders = units.flatMap(({ group }) => [evidence.device, ...group]);
+  const files = evidence.doubts.filter(({ device }) => holders.includes(device));
+  const record = units.some(({ recording }) => recording)
+    ? judgeRecord(token, made, new Map(files.map((file) => [file.device, file.doubts])), lists)
+    : null;
+  const asked = { moment: made, tokenKey: key, certificates: [], isConfirmed: isConfirmed(record) };
+  const doubts = files.flatMap((file) => doubtsAbout(file.doubts, { ...asked, device: file.device }));
+  const isBetweenPeriods =
+    periods.some(({ earliest }) => earliest <= made.latest) &&
+    periods.some(({ latest }) => latest >= made.earliest);
   return {
+    ...noFacts,
     key,
-    isServed:
-      periods.some(({ earliest }) => earliest <= made.latest) &&
-      periods.some(({ latest }) => latest >= made.earliest),
-    needsRecord: units.some(({ recording }) => recording),
-    objection: objectionAmong(doubts, key, builtinLeapTable),
+    service: isBetweenPeriods ? 'betweenPeriods' : 'notShown',
+    objections: [
+      ...objectionsOfDoubts(doubts, key, 'ifServed', builtinLeapTable).filter(({ kind }) => kind === 'doubt'),
+      ...(record?.recorded === false ? [objection('missingRecord', 'ifServed')] : []),
+    ],
+    isRecorded: record?.recorded === true,
+    isSettled: hasStatementFor(evidence, token),
     doubtsAsOf: oldestDoubtsDate(evidence),
   };
 }
@@ -348,12 +388,12 @@ function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
 /** Three days after the end of the day of a token's time. That leaves the publisher some hours after `dueAt`. */
 export const publishedBy = (time: TaiNs): TaiNs => taiNs(windowOf(dayOf(time)).latest + 3n * DAY);
 
-function isAfterLastStatement({ token: { made }, evidence }: Query): boolean {
+function isAfterLastStatement({ token: { made }, evidence }: Omit<Query, 'match'>): boolean {
   const span = publishedSpan(evidence);
   return !isTooLong(made) && (span === null || made.latest > span.latest);
 }
 
-function answerInGap(query: Query): Outcome {
+function answerInGap(query: Omit<Query, 'match'>): Outcome {
   const { token, evidence, cluster: taa } = query;
   const closed = evidence.doubts[0]?.closed ?? query.closed ?? null;
   const gap: Reason = { code: isTooLong(token.made) ? 'ACCURACY_TOO_WIDE' : 'NOT_COVERED' };

@@ -29,6 +29,19 @@ export interface MergedDoubts extends VerifiedDoubts {
   readonly contradiction?: Contradiction;
 }
 
+/** A doubts file, with the name of the file or the cache that brought it. */
+export interface NamedDoubts extends VerifiedDoubts {
+  readonly name?: string | undefined;
+}
+
+/** A doubt that the newest doubts file lacks. A reader who asks the TAA would not find the doubt, and so must learn where it stands. */
+export interface LostDoubt extends Doubt {
+  /** Null if the earlier file has no name. */
+  readonly keptIn: string | null;
+}
+
+export const isLost = (doubt: Doubt): doubt is LostDoubt => 'keptIn' in doubt;
+
 /** Copies of a log reuse ids, so the id alone does not identify a doubt. */
 const identityOf = ({ id, cause, reported, node, key }: Doubt): string =>
   [id, cause, reported, node, key && hexOf(key)].join();
@@ -74,13 +87,17 @@ function contradictionAmong(files: readonly VerifiedDoubts[]): Contradiction | u
 }
 
 /** The newest file, with the doubts that a recovery has lost or a contradicting file has dropped. Null without a file. */
-export function mergeDoubts(files: readonly VerifiedDoubts[]): MergedDoubts | null {
+export function mergeDoubts(files: readonly NamedDoubts[]): MergedDoubts | null {
   const last = lastOfEachHistory(files);
   const [newest, ...others] = last.toSorted(
     (a, b) => Number(b.asOf - a.asOf) || b.recoveries.length - a.recoveries.length,
   );
   if (newest === undefined) return null;
-  const lost = others.flatMap((other) => lostDoubts(other, newest)).filter((doubt) => !isWithdrawn(doubt));
+  const lost = others
+    .flatMap((other) =>
+      lostDoubts(other, newest).map((doubt): LostDoubt => ({ ...doubt, keptIn: other.name ?? null })),
+    )
+    .filter((doubt) => !isWithdrawn(doubt));
   const contradiction = contradictionAmong(last);
   return {
     ...newest,
@@ -104,31 +121,29 @@ function lostDoubts(other: VerifiedDoubts, newest: VerifiedDoubts): readonly Dou
 }
 
 /**
- * The doubts of a file from before a recovery. If the file's record survived, the later history has seen all that the file knows. An open
- * doubt about a wrong clock is then only outdated, and takes the end that a passed audit has given it since.
+ * The doubts of a file from before a recovery. An open doubt about a wrong clock takes the end that the newest file gives the same doubt.
+ * If the recovery has lost the file's record, the file may know of failures that the later history lacks, so that end is not before the recovery.
  *
  *   survived   ── doubt 7, open ── file ── pass ── recovery ── newest      doubt 7 ends at the pass
- *   lost       ── doubt 7, open ──┬── recovery ── pass ── newest           doubt 7 stays open
- *                                 └── file
+ *   lost       ── doubt 7, open ── pass ──┬── recovery ── newest           doubt 7 ends at the recovery
+ *                                         └── file
  */
 function withLaterEnds(earlier: VerifiedDoubts, newest: VerifiedDoubts): readonly Doubt[] {
-  if (!hasSurvived(earlier, newest)) return earlier.doubts;
+  const recoveriesIn = ({ doubts }: VerifiedDoubts) => doubts.filter(({ cause }) => cause === 'recovery');
+  const shared = new Set(recoveriesIn(earlier).map(identityOf));
+  const further = recoveriesIn(newest).filter((doubt) => !shared.has(identityOf(doubt)));
+  if (further.length === 0) return earlier.doubts;
+  const isContinued = recoveriesIn(newest).length - further.length === shared.size;
+  const losing = further.filter(({ id }) => !isContinued || id <= earlier.leaf);
+  // The date of a recovery's record may be one at which cluster time stood still, so the date of the lost file counts too.
+  const recovered = losing.flatMap(({ reported, until }) => [reported, until, earlier.asOf]);
   return earlier.doubts.map((doubt) => {
     if (doubt.cause !== 'wrongTime' || !isOpenEnded(doubt)) return doubt;
     const ends = newest.doubts
       .filter((known) => identityOf(known) === identityOf(doubt))
       .map(({ until }) => until);
-    return ends.length === 0 ? doubt : { ...doubt, until: ends.reduce(max) };
+    return ends.length === 0 ? doubt : { ...doubt, until: [...ends, ...recovered].reduce(max) };
   });
-}
-
-/** Whether the record of `earlier` lies before every recovery that only `later` knows. */
-function hasSurvived(earlier: VerifiedDoubts, later: VerifiedDoubts): boolean {
-  const recoveriesIn = ({ doubts }: VerifiedDoubts) => doubts.filter(({ cause }) => cause === 'recovery');
-  const shared = new Set(recoveriesIn(earlier).map(identityOf));
-  const further = recoveriesIn(later).filter((doubt) => !shared.has(identityOf(doubt)));
-  const isContinued = recoveriesIn(later).length - further.length === shared.size;
-  return isContinued && further.length > 0 && further.every(({ id }) => earlier.leaf < id);
 }
 
 /** Whether the files that somebody holds are newer than `fetched`, have a doubt that it lacks, or contradict it. */

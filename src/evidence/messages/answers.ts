@@ -22,12 +22,10 @@ import {
   decidingDevice,
   findDecisivePart,
   findUnprovenNo,
-  groundReasons,
   momentCause,
-  undecidedReasons,
+  momentReasons,
 } from '../answer/moment-reasons.js';
 import { listParts, type Part } from '../answer/parts.js';
-import { prospectReasons } from '../answer/prospects.js';
 import {
   asSentence,
   bidiIsolate,
@@ -41,7 +39,14 @@ import {
 import { tsaNameIn } from '../answer/tsa-name.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed } from '../moment/recording.js';
-import type { Reason, Refusal } from '../reasons/reason.js';
+import {
+  causesFirst,
+  findReason,
+  hasReason,
+  type Reason,
+  type ReasonCode,
+  type Refusal,
+} from '../reasons/reason.js';
 import { answers, answerWord, yesWithRemark } from './answer-words.js';
 import { auditLines } from './details/audits.js';
 import { accuracyLines, basisLines, caveatLines } from './details/basis.js';
@@ -78,36 +83,39 @@ const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
   bilingual(`${word.en}: ${en}.`, `${word.ja}：${ja}。`);
 
 /**
- * Puts the result of `judgeMoment` into words, in English and Japanese. The yes of a token reads "Yes, by audits" unless the token is confirmed.
+ * Puts the answer about a moment into words, in English and Japanese. The yes of a token reads "Yes, by audits" unless the token is confirmed.
  * @param name of the TSA, where the caller knows it from the register
  */
 export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
-  const { signer, formerly } = judged;
+  const { signer } = judged;
   const lines = [
     ...momentLines(judged, 'auditor'),
     ...missingLines(decidingDevice(judged)),
     ...groundLines(judged, 'auditor'),
     ...(signer === null ? [] : [notChecked]),
   ];
-  const asShown = (answer: Answer): Shown<Answer> =>
-    signer === null ? answer : shownAnswer(answer, isConfirmed(judged.record));
-  const prospects = signer === null ? [] : prospectReasons(judged);
-  const further: readonly Reason[] = [
-    ...reasonsOfAge(judged),
-    ...(formerly === undefined && prospects.length > 0 ? [{ code: 'CHECK_AGAIN' } as const] : []),
-    ...prospects,
-    ...groundReasons(judged),
-    ...undecidedReasons(judged),
-  ];
-  const cause: readonly Reason[] =
-    formerly === undefined
-      ? momentCause(judged)
-      : [{ code: 'EVIDENCE_GENUINE', at: formerly.at, answer: asShown(formerly.answer) }];
-  const headline = { cause, further, shown: asShown(judged.answer) };
+  const reasons = momentReasons(judged);
+  const genuine = findReason(reasons, 'EVIDENCE_GENUINE');
+  const cause = genuine === undefined ? momentCause(judged) : [genuine];
+  const rest = reasons.filter(({ code }) => !hasReason(cause, code) && !IN_HEADLINE.includes(code));
+  const shown = signer === null ? judged.answer : shownAnswer(judged.answer, isConfirmed(judged.record));
+  const headline = { cause, further: causesFirst(rest), shown };
   return { ...describe(judged, headline, name ?? tsaNameIn(judged)), lines };
 }
 
-/** Why the answer is overdue, and what the reader can add. */
+/** What `describe` says in its own place: what the parts of a covered answer show, what they lack, and a contradiction. */
+const IN_HEADLINE: readonly ReasonCode[] = [
+  'TIME_CONFIRMED',
+  'CLOCK_VOUCHED',
+  'CLOCK_SPOT_CHECKED',
+  'AWAITS_DOUBTS',
+  'NEEDS_MORE_EVIDENCE',
+  'EVIDENCE_BEFORE_FINAL',
+  'THEFT_UNREPORTABLE',
+  'DOUBTS_CONTRADICT',
+];
+
+/** Why the answer about a certificate is overdue, and what the reader can add. */
 function reasonsOfAge({ overdue, doubts }: Judged): readonly Reason[] {
   if (!isOutdated(overdue)) return [];
   const { cause, advice } = overdueReasons[overdue];
@@ -155,7 +163,7 @@ function groundLines(judged: JudgedMoment, reader: Reader): readonly Line[] {
   ];
 }
 
-/** Puts the result of `judgeCertificate` into words, in English and Japanese. */
+/** Puts the answer about a certificate into words, in English and Japanese. */
 export function describeCertificate(judged: JudgedCertificate, name: string | null = null): AnswerWords {
   return describeGenuineCertificate(judged, certifiedReason(judged), name);
 }

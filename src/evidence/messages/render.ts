@@ -10,6 +10,7 @@ import { documentSentences } from './sentences/documents.js';
 import { doubtSentences } from './sentences/doubts.js';
 import { evidenceSentences } from './sentences/evidence.js';
 import { fileSentences } from './sentences/files.js';
+import { refusedFileSentences } from './sentences/refused-files.js';
 import { revisionSentences } from './sentences/revisions.js';
 import type { Context, Sentences } from './sentences/sentence.js';
 import { signerSentences } from './sentences/signers.js';
@@ -26,6 +27,7 @@ const sentences: Sentences = {
   ...documentSentences,
   ...revisionSentences,
   ...fileSentences,
+  ...refusedFileSentences,
   ...adviceSentences,
   ...warningSentences,
 };
@@ -50,3 +52,7 @@ export const asSentences = (reasons: readonly Reason[], reader: Reader, now?: Ta
 /** What the holder of a document reads in the terminal, a report or a CSV file. @param answer of the row or the document */
 export const explainAnswer = (answer: string, reasons: readonly Reason[], now?: TaiNs): Bilingual =>
   asSentences(inReadingOrder(answer, reasons), 'holder', now);
+
+/** Why a file is not used as evidence, as a clause that follows the name of the file. */
+export const explainRefusal = ({ reason }: { readonly reason: Reason }): Bilingual =>
+  asClauses([reason], 'holder');

@@ -118,7 +118,6 @@ export interface JudgedAnchors {
 
 /**
  * Finds out from outside time-stamps since when the audits behind an answer have existed.
- * @param moment as `judgeMoment` returned it
  * @param roots DER root certificates of the outside services that the caller trusts
  */
 export function judgeAnchors(

@@ -49,6 +49,7 @@ import {
   COMPLETE,
   evidenceNeededForNo,
   mayBeOfUnknownDevice,
+  mayHideLostRecords,
   objectionSoFar,
   provenCompleteness,
   type Completeness,
@@ -100,17 +101,21 @@ export function examineDevice(asked: DeviceCase): Examination {
   // The records may show the cause of a doubt, such as a stolen key. Only a doubts file can say which period that cause affects.
   const isExplained = doubts.state === 'current' || doubts.isStale === true || doubts.standing.length > 0;
   const isOfOtherDevice = asked.isOfOtherDevice === true;
-  const unexplained = isExplained || isOfOtherDevice ? null : doubtCauseOf(asked.evidence, around);
+  const cause = isExplained || isOfOtherDevice ? null : doubtCauseOf(asked.evidence, around);
   const completeness = provenCompleteness(asked);
   // The rules get only what the records prove. For example, a stop may have been released in records that the evidence lacks.
   const provenParts = partsOf(asked, audits, completeness);
   const neededForNo = evidenceNeededForNo(asked);
+  const answers = partAnswersOf(provenParts, doubts);
+  const isNoWithheld = answers.includes('no') && !isOfOtherDevice && mayHideLostRecords(asked);
+  const unexplained = isNoWithheld ? 'recovery' : cause;
   const facts: DeviceFacts = {
-    parts: partAnswersOf(provenParts, doubts),
+    parts: answers,
     doubts,
     isForbiddenSoFar: 'soFar' in provenParts.clock || 'soFar' in provenParts.issuing,
     isOfOtherDevice,
     mayBeOfUnknownDevice: mayBeOfUnknownDevice(asked),
+    mayHideLostRecords: mayHideLostRecords(asked),
     neededForNo,
     isUnexplained: unexplained !== null,
     missing: [...missingEvidenceOf(provenParts, around, relied, asked, doubts), ...missingByDoubts(doubts)],

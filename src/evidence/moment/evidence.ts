@@ -25,7 +25,8 @@ import {
   type DeviceStateRecord,
   type StopAcknowledgement,
 } from './device-state.js';
-import { equalBytes } from '#base/bytes.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
+import { saltedHash } from '#base/salted-hash.js';
 import type { CborMap, CborValue } from '#base/cbor.js';
 import { isMap, orNull } from '#base/cbor-reader.js';
 import {
@@ -120,6 +121,7 @@ export interface Evidence {
   readonly standings: readonly DeviceStateRecord[];
   readonly lapses: readonly Lapse[];
   readonly acknowledgements: readonly StopAcknowledgement[];
+  /** Only the lists that the records name. */
   readonly units: readonly SaltedUnits[];
 }
 
@@ -255,6 +257,7 @@ function assembleEvidence(files: readonly VerifiedFile[]): Evidence | EvidenceRe
     return refuse('SEQUENCE_GAP', 'the numbers of the audits jump, and no recovery lies between them');
   if (subjects.some((other) => other !== device))
     return refuse('OTHER_RECORDS', 'the bracket holds a record that is not about this device');
+  const standings = all.flatMap(({ index, record }) => readDeviceState(record, index) ?? []);
   return {
     ok: true,
     device,
@@ -267,11 +270,22 @@ function assembleEvidence(files: readonly VerifiedFile[]): Evidence | EvidenceRe
     wrongSigners: measured.filter(({ tokenAudit }) => tokenAudit?.isWrongSigner === true),
     restrictions: withLatestBeginnings(restrictions, all, files),
     restrictionNumbers: records.flatMap(({ leaf }) => readRestrictionNumber(leaf)?.number ?? []),
-    standings: all.flatMap(({ index, record }) => readDeviceState(record, index) ?? []),
+    standings,
     lapses: all.flatMap(({ record }) => readLapse(record) ?? []),
     acknowledgements: all.flatMap(({ record }) => acknowledgementIn(record) ?? []),
-    units: files.flatMap(({ units }) => units),
+    units: provenUnits(files, standings),
   };
+}
+
+/** Anybody can add a list of units to a bracket. Only the hash in a record proves one. */
+function provenUnits(
+  files: readonly VerifiedFile[],
+  states: readonly DeviceStateRecord[],
+): readonly SaltedUnits[] {
+  const named = new Set(states.flatMap(({ units }) => (units === null ? [] : hexOf(units))));
+  return files
+    .flatMap(({ units }) => units)
+    .filter(({ salt, body }) => named.has(hexOf(saltedHash(salt, body))));
 }
 
 /** Its record may bear a standing time, so the device counts as closed only from the time that it has signed, if that is later. */

@@ -98,7 +98,7 @@ export interface MomentParts {
   readonly failure: FailedAudit | null;
 }
 
-/** The answer of `judgeMoment`, with the audits and findings that it rests on. */
+/** The answer about a moment, with the audits and findings that it rests on. */
 export interface JudgedMoment extends Judged, MomentParts {
   /**
    * A reason for doubt that the evidence itself shows, when no current doubts file says which period is
@@ -148,7 +148,7 @@ export interface JudgedMoment extends Judged, MomentParts {
   readonly explanation?: Explanation;
 }
 
-/** Why `judgeMoment` could not answer from the given evidence. */
+/** Why the given evidence has no answer about a moment. */
 export type MomentRefusal =
   | BundleRefusal
   | EvidenceRefusal

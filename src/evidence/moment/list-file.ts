@@ -69,6 +69,8 @@ export interface VerifiedTokenLists extends TokenListsFile {
   readonly lists: readonly (TokenListRecord & { readonly proof: ProvenLeaf })[];
   /** When its checkpoint was cosigned. */
   readonly signedAt: TaiNs;
+  /** The number of recoveries before its checkpoint. */
+  readonly recoveries: number;
 }
 
 export function verifyTokenLists(
@@ -79,7 +81,7 @@ export function verifyTokenLists(
   const { checkpoint, members, records } = file;
   const proven = verifyLeaves({ checkpoint, ...(members && { members }) }, records, { ...trust, verifier });
   if (!proven.ok) return toBundleRefusal(proven.reasons, proven.detail);
-  return readProvenLists(file, signedAtOf(proven.lines));
+  return readProvenLists(file, signedAtOf(proven.lines), proven.recoveries.length);
 }
 
 /** A run sees a new checkpoint only when it catches up with the log, or reads another proof file. */
@@ -99,19 +101,23 @@ export function tokenListsVerifier(
   return (file) => {
     const signed = verifyCheckpointOf(file);
     if (signed.ok && file.records.every((record) => isProven(record, signed.checkpoint)))
-      return readProvenLists(file, signedAtOf(signed.lines));
+      return readProvenLists(file, signedAtOf(signed.lines), signed.recoveries.length);
     // The full verification names everything that is wrong.
     return verifyTokenLists(file, trust, verifier);
   };
 }
 
 /** The last step of `verifyTokenLists`, for a caller that has verified the file's checkpoint and proofs itself. */
-export function readProvenLists(file: TokenListsFile, signedAt: TaiNs): VerifiedTokenLists | EvidenceRefusal {
+export function readProvenLists(
+  file: TokenListsFile,
+  signedAt: TaiNs,
+  recoveries = 0,
+): VerifiedTokenLists | EvidenceRefusal {
   const lists = file.records.flatMap((proof) => {
     const list = tokenListIn(recordOf(proof.leaf, 'tokenList'));
     return list?.device === file.device ? { ...list, proof } : [];
   });
-  if (lists.length === file.records.length) return { ...file, ok: true, lists, signedAt };
+  if (lists.length === file.records.length) return { ...file, ok: true, lists, signedAt, recoveries };
   const message = 'the list file holds a record that is not a token list of its device';
   return { ok: false, codes: ['OTHER_RECORDS'], message };
 }

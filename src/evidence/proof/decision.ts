@@ -1,33 +1,18 @@
-/** Judges one question by the sources that an evidence pool (./pool.ts) has gathered for it, and by all the doubts of that pool. */
+/**
+ * Answers one question from the files that an evidence pool (./pool.ts) has gathered for it, and from all the doubts of that pool. Each
+ * history of brackets and each evidence file states its facts, and ../answer/from-facts.ts adds them up.
+ */
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TaiNs } from '#base/time/types.js';
-import { contradictionReasons } from '../answer/doubt-reasons.js';
-import {
-  byPrecedence,
-  isUnrelated,
-  summariseMoment,
-  withReasons,
-  type Verdict,
-} from '../answer/token-verdict.js';
-import { excerptOfEvidence } from '../coverage/file.js';
-import { hasStatementFor, judgeByCoverage } from '../coverage/judge.js';
+import { answerFromFacts } from '../answer/from-facts.js';
+import { saysTheSame, type Verdict } from '../answer/token-verdict.js';
 import type { Doubt } from '../doubts/doubt.js';
-import type { MergedDoubts } from '../doubts/histories.js';
-import { theftsReportedElsewhere } from '../moment/cases/key-holder.js';
-import { judgeFiles, type MomentQuery, type MomentRefusal } from '../moment/index.js';
-import { areSameReasons } from '../reasons/reason.js';
-import type { TimeStampToken } from '../time-stamp-token.js';
-import {
-  bestAlone,
-  bracketOrStatement,
-  type BracketCandidate,
-  type Candidate,
-  type StatementCandidate,
-} from './candidates.js';
-import { evidenceOfKey } from './evidence-of-key.js';
+import type { MomentQuery, MomentRefusal } from '../moment/index.js';
+import { judgeBrackets, type JudgedBrackets } from './bracket-sources.js';
 import type { PooledDoubts } from './pooled-doubts.js';
 import { joined, type Source, type SourceOpener } from './sources.js';
+import { judgeStatements } from './statement-sources.js';
 
 export interface DecisionContext {
   readonly opener: SourceOpener;
@@ -41,123 +26,65 @@ export interface DecisionContext {
   readonly tokenVerifier: SignatureVerifier;
 }
 
+/** What one source says about the question, and the files that say it, apart from doubts and lists. */
+export interface JudgedSource {
+  readonly verdict: Verdict;
+  readonly devices: readonly string[];
+  readonly files: () => readonly Uint8Array[];
+}
+
 export interface Decision {
   /** Null if no source says anything about the question. */
-  readonly decided: Candidate | BracketCandidate | null;
+  readonly verdict: Verdict | null;
+  /** The sources that a proof file must hold to give the same verdict. */
+  readonly counted: () => readonly JudgedSource[];
+  /** The devices whose hourly lists may hold the record that the answer lacks. */
+  readonly listedBy: readonly string[];
   /** What the single audits say, also if a coverage statement decides. */
-  readonly byAudits: BracketCandidate | null;
+  readonly byAudits: JudgedBrackets['judged'] | null;
+  readonly isByAudits: boolean;
   /** The sources whose brackets do not verify, and that other evidence has replaced. */
   readonly replaced: ReadonlyMap<Source, MomentRefusal>;
 }
 
 export function decide(query: MomentQuery, sources: readonly Source[], context: DecisionContext): Decision {
-  const all = joined(sources);
-  const refused = new Map<Source, MomentRefusal>();
-  const byAudits = byBrackets(query, sources, all, context, refused);
-  const isAccuracyJudged = byAudits?.verdict.isAccuracyDisproved === true;
-  const published = query.token && byCoverage(query.token, all, isAccuracyJudged, context);
-  const decided =
-    byAudits === null || published === null
-      ? (published ?? unlessOfOtherMoments(byAudits, sources))
-      : bracketOrStatement(byAudits, published);
-  const isByRefused = decided !== null && 'judged' in decided && byAudits?.judged.ok === false;
-  if (isByRefused) refused.clear();
-  return { decided, byAudits, replaced: refused };
+  const { brackets, refused } = judgeBrackets(query, sources, context);
+  const statements =
+    query.token === null ? [] : judgeStatements(query.token, joined(sources), brackets, context);
+  const isAlone = !statements.some(({ verdict }) => verdict.facts !== undefined);
+  const audits = isAlone ? brackets.map((one) => unlessOfOtherMoments(one, sources)) : brackets;
+  // Audits tell why a time is not covered, and a statement does not. So the audits come first, to lend their words.
+  const judged = [...audits, ...statements];
+  const sum = answerFromFacts(judged);
+  const deciding = audits.find((one) => one === sum?.decidedBy);
+  const byAudits = (deciding ?? answerFromFacts(brackets)?.decidedBy)?.judged ?? null;
+  return {
+    verdict: sum?.verdict ?? null,
+    counted: () => (sum === null ? [] : countedSources(judged, sum.verdict)),
+    listedBy: lacksRecord(sum) ? judged.filter(lacksRecord).flatMap(({ devices }) => devices) : [],
+    byAudits,
+    isByAudits: deciding !== undefined,
+    replaced: deciding?.judged.ok === false ? new Map() : refused,
+  };
 }
 
-function byCoverage(
-  token: TimeStampToken,
-  { coverage, lists }: Source,
-  isAccuracyJudged: boolean,
-  { doubts: pooled, now, tokenVerifier, cluster }: DecisionContext,
-): StatementCandidate | null {
-  const context = { lists, now, closed: pooled.closed, verifier: tokenVerifier, cluster, isAccuracyJudged };
-  const candidates = evidenceOfKey(token, coverage, tokenVerifier).flatMap((evidence) => {
-    const doubts = evidence.doubts.map((own): MergedDoubts => pooled.of(own.device) ?? own);
-    const judge = (files: readonly MergedDoubts[]) =>
-      judgeByCoverage({ ...evidence, doubts: files }, token, context);
-    const first = judge(doubts);
-    // The first answer tells which key has signed the token.
-    const completed = first?.stance && addTheftsFromOtherDevices(first.stance.key, doubts, pooled);
-    const covered = completed ? judge(completed) : first;
-    if (covered === null) return [];
-    const contradiction = doubts.find((one) => one.contradiction)?.contradiction;
-    const verdict = withReasons(covered, contradictionReasons(contradiction));
-    const devices = doubts.map(({ device }) => device);
-    const files = () => [excerptOfEvidence(evidence, token.made)];
-    return { verdict, devices, files, hasStatement: hasStatementFor(evidence, token) };
-  });
-  const detail = ({ verdict, hasStatement }: StatementCandidate): number =>
-    Number(hasStatement) + Number(verdict.missingLists !== undefined);
-  return candidates.sort((a, b) => byPrecedence(a.verdict, b.verdict) || detail(b) - detail(a))[0] ?? null;
+const lacksRecord = (source: { readonly verdict: Verdict } | null): boolean =>
+  source?.verdict.facts?.objections.some(({ kind }) => kind === 'missingRecord') === true;
+
+/** Leaves out each source without which the sum stays the same, so that a proof does not grow each time that it is saved again. */
+function countedSources(sources: readonly JudgedSource[], sum: Verdict): readonly JudgedSource[] {
+  let counted = sources;
+  for (const source of sources.toReversed()) {
+    const others = counted.filter((one) => one !== source);
+    const without = answerFromFacts(others)?.verdict;
+    if (without !== undefined && saysTheSame(without, sum)) counted = others;
+  }
+  return counted;
 }
 
-/** Null unless only the files of other devices report the theft of this key. */
-function addTheftsFromOtherDevices(
-  key: Uint8Array,
-  files: readonly MergedDoubts[],
-  { theftReports }: PooledDoubts,
-): readonly MergedDoubts[] | null {
-  const thefts = files.map((file) => theftsReportedElsewhere(key, file.device, file, theftReports));
-  if (thefts.flat().length === 0) return null;
-  return files.map((file, i) => ({ ...file, doubts: [...file.doubts, ...(thefts[i] ?? [])] }));
-}
-
-/** Damaged evidence says nothing about the token, so it must neither make a document look altered nor fail its other stamps. */
-const SAYS_NOTHING = { answer: 'notShown', isOfOtherDevice: true } as const;
-
-/** Neither must the bracket of one stamp, if it lies loose beside a document with two. */
-function unlessOfOtherMoments(
-  candidate: BracketCandidate | null,
-  sources: readonly Source[],
-): BracketCandidate | null {
-  if (candidate?.verdict.answer !== 'notShown') return candidate;
+/** The bracket of one stamp may lie loose beside a document with two, and must then not fail the other stamp. */
+function unlessOfOtherMoments(brackets: JudgedBrackets, sources: readonly Source[]): JudgedBrackets {
   const isUnasked = sources.every((one) => one.brackets.length === 0 || one.isOfOtherMoments === true);
-  return isUnasked ? { ...candidate, verdict: { ...candidate.verdict, ...SAYS_NOTHING } } : candidate;
-}
-
-/** @param refused receives each source whose brackets do not verify */
-function byBrackets(
-  { fromLog, ...query }: MomentQuery,
-  sources: readonly Source[],
-  all: Source,
-  { opener: { checks, verifier }, doubts, inLog, now }: DecisionContext,
-  refused: Map<Source, MomentRefusal>,
-): BracketCandidate | null {
-  const context = {
-    lists: all.lists,
-    now,
-    closed: doubts.closed,
-    inLog,
-    doubtsOf: (device: string) => doubts.of(device),
-    theftReports: doubts.theftReports,
-    checks,
-    verifier,
-  };
-  const judge = (source: Source): BracketCandidate => {
-    const { brackets, isFetched } = source;
-    const opened = brackets.map((bracket) => bracket.opened);
-    const judged = judgeFiles(opened, { ...query, ...(isFetched === true && { fromLog }) }, context);
-    if (!judged.ok && source !== all) refused.set(source, judged);
-    const devices = [...new Set(opened.flatMap(({ device }) => device ?? []))];
-    const verdict: Verdict = { ...summariseMoment(judged), ...(!judged.ok && SAYS_NOTHING) };
-    return { judged, verdict, devices, files: () => brackets.map(({ bytes }) => bytes) };
-  };
-  const alone = sources.filter(({ brackets }) => brackets.length > 0);
-  if (alone.length <= 1) return alone.map(judge)[0] ?? null;
-  const together = judge(all);
-  if (!together.judged.ok) {
-    const best = bestAlone(alone.map(judge)) as BracketCandidate;
-    const saysNothing = query.token === null ? best.verdict.answer === 'notShown' : isUnrelated(best.verdict);
-    // The reader is then better served by learning that the files are from both sides of a recovery.
-    return saysNothing && refused.size === 0 ? { ...best, judged: together.judged } : best;
-  }
-  // One source is enough if it says the same, so that a proof does not grow each time that it is saved again.
-  const { answer, reasons } = together.verdict;
-  for (const source of alone.toReversed()) {
-    const candidate = judge(source);
-    if (candidate.verdict.answer === answer && areSameReasons(candidate.verdict.reasons, reasons))
-      return candidate;
-  }
-  return together;
+  if (brackets.verdict.answer !== 'notShown' || !isUnasked) return brackets;
+  return { ...brackets, verdict: { ...brackets.verdict, isOfOtherDevice: true } };
 }

@@ -39,7 +39,11 @@ export function splitByToken(
     file.lists.filter((list) => tokensIn(list).size > 0).map(({ proof }) => [proof.index, proof]),
   );
   const bytes = encodeTokenListsFile({ ...file, records: [...kept.values()] });
-  const copy = readProvenLists(decodeTokenListsFile(bytes), file.signedAt) as VerifiedTokenLists;
+  const copy = readProvenLists(
+    decodeTokenListsFile(bytes),
+    file.signedAt,
+    file.recoveries,
+  ) as VerifiedTokenLists;
   const holding = new Map([...tokens].map((token): [string, List[]] => [token, []]));
   for (const list of copy.lists) for (const token of tokensIn(list)) holding.get(token)?.push(list);
   return new Map(

@@ -24,13 +24,15 @@ export interface LooseAudits {
   readonly passes: readonly TaiNs[];
 }
 
+export const historyOf = ({ recoveries }: Evidence): string =>
+  recoveries.map(({ version, node, lastIndex }) => [version, node, lastIndex]).join();
+
 /** @param evidence what the file alone holds; null if it is empty */
 export const looseAudits = (bracket: Bracket, evidence: Evidence | null): LooseAudits => ({
   ok: true,
   bracket,
   device: evidence?.device ?? null,
-  history:
-    evidence?.recoveries.map(({ version, node, lastIndex }) => [version, node, lastIndex]).join() ?? null,
+  history: evidence && historyOf(evidence),
   passes: evidence?.passes.map(({ measured }) => measured.latest) ?? [],
 });
 

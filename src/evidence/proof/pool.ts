@@ -2,15 +2,11 @@
  * The one place where files of evidence are merged, whatever their kind and whoever has sent them. The sources add up before a question is
  * judged, not afterwards: a doubt in one file counts against the audits in another, and a list in one lifts a theft that another reports.
  *
- * Two kinds of evidence can answer for a token. A *bracket* holds the audits around it. It is *settled* if it was fetched so late that no
+ * Two kinds of evidence speak about a token. A *bracket* holds the audits around it. It is *settled* if it was fetched so late that no
  * stop or failure can be recorded any more. A coverage *statement* is made when its whole day is settled. It lists the periods that get a
- * yes, and gives no reason for the others.
+ * yes, and gives no reason for the others. ./decision.ts asks both for their facts.
  *
- * Invariant: the evidence that knows more decides, in whatever order the files were added.
- *
- *   true time    ─ token ── next audit ─────── two days ─────── the day's statement ──▶
- *   bracket        [──── unsettled ────────────────────][──── settled ────────────────▶
- *   decides        the statement, if there is one        the bracket; the statement if the bracket shows nothing about this token
+ * Invariant: the answer does not depend on the order in which the files were added.
  */
 
 import { hexOf } from '#base/bytes.js';
@@ -20,8 +16,7 @@ import type { TaiNs } from '#base/time/types.js';
 import { JUST_FETCHED, timeOfAgeing, type PresentOrFetched } from '../age/present.js';
 import { certificateWithDoubts, type JudgedCertificate } from '../answer/certificate.js';
 import { OutsideDateDemand } from '../answer/outside-date.js';
-import type { Theft } from '../answer/several-taas.js';
-import { isTheftOf } from '../answer/stance.js';
+import type { Theft } from '../answer/theft.js';
 import type { BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { EvidenceFileRefusal } from '../coverage/file.js';
 import { summariseEvidence, type EvidenceSummary } from '../coverage/judge.js';
@@ -31,7 +26,6 @@ import { verifyDoubts } from '../doubts/file.js';
 import { kindOfEvidence, recogniseEvidence } from '../file-kinds.js';
 import {
   queryOfToken,
-  readMomentQuery,
   type FromLog,
   type JudgedMoment,
   type MomentQuery,
@@ -39,8 +33,7 @@ import {
 } from '../moment/index.js';
 import { filesHolding, hourOf, listFileName } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
-import type { Candidate } from './candidates.js';
-import { decide } from './decision.js';
+import { decide, type JudgedSource } from './decision.js';
 import { hourlyListIn } from './hourly-list.js';
 import { excerptsOfLists } from './list-excerpts.js';
 import { looseSourcesFor, type LooseAudits } from './loose-audits.js';
@@ -56,12 +49,12 @@ import {
   type Source,
 } from './sources.js';
 
-/** What `EvidencePool.add` found in a file. */
+/** What `PooledEvidence.add` found in a file. */
 export type AddedEvidence =
   | ({ readonly ok: true; readonly kind: 'evidence' } & EvidenceSummary)
   | { readonly ok: true; readonly kind: 'proof' | 'lists' | 'doubts' | 'bracket' | 'supplement' | 'receipt' };
 
-/** What the user of an `EvidencePool` demands beyond the word of the TAA. */
+/** What the reader demands beyond the word of the TAA. */
 export interface PoolOptions {
   /**
    * DER root certificates of outside time-stamping services. One of these services must have seen a token's record within two days of the
@@ -94,7 +87,7 @@ export type FurtherEvidence = Uint8Array | OpenedProof | Source;
 
 const isOpened = (file: FurtherEvidence): file is OpenedProof => 'stamps' in file;
 
-/** The evidence of one TAA, and the answers that it gives. `EvidencePool` adds their words. No method throws, whatever the bytes. */
+/** The evidence of one TAA, and the answers that it gives. No method throws, whatever the bytes. */
 export class PooledEvidence {
   readonly #trust: BundleTrust;
   /** Without a cache, since a statement's judge verifies each token only once. */
@@ -115,7 +108,6 @@ export class PooledEvidence {
   #hourly = new Map<number, ReadonlyMap<string, Source>>();
   #hourlyBytes = 0;
   #doubts = new PooledDoubts();
-  readonly #keepDoubts: KeepDoubts = (doubts, bytes) => this.#doubts.keep(doubts, bytes);
 
   /**
    * @param trust from `trustOfGenesis`
@@ -162,16 +154,20 @@ export class PooledEvidence {
     return empty;
   }
 
-  /** Adds a proof file, an evidence file, a list file, a doubts file, a bracket, a supplement or a receipt. The same file may be added again. */
-  add(file: Uint8Array): AddedEvidence | EvidenceFileRefusal {
+  /**
+   * Adds a proof file, an evidence file, a list file, a doubts file, a bracket, a supplement or a receipt. The same file may be added again.
+   * @param name for a reason that must say where a doubt stands
+   */
+  add(file: Uint8Array, name?: string): AddedEvidence | EvidenceFileRefusal {
     const kind = recogniseEvidence(file);
     if (kind === null) return refusalOfForeign(file);
     const digest = contentKey(file);
     const known = this.#added.get(digest);
     if (known !== undefined) return known;
     if (kind === 'bracket' || kind === 'supplement' || kind === 'receipt')
-      return this.#addLoose(file, kind, digest);
-    const opened = kind === 'proof' ? this.openProof(file) : this.#opener.open(file, this.#keepDoubts);
+      return this.#addLoose(file, kind, digest, name);
+    const opened =
+      kind === 'proof' ? this.openProof(file, name) : this.#opener.open(file, this.#keepDoubts(name));
     if (!opened.ok) return opened;
     if ('stamps' in opened) return this.#addProof(opened, digest);
     const hour = opened.lists[0]?.hour;
@@ -188,22 +184,19 @@ export class PooledEvidence {
     return added;
   }
 
-  /** Keeps only the doubts of a proof file, so that thousands of proofs need not stay in memory. Give it to `judge` with its token. */
-  addDoubtsOf(proof: Uint8Array): AddedEvidence | EvidenceFileRefusal {
-    const opened = this.openProof(proof);
-    return opened.ok ? { ok: true, kind: 'proof' } : opened;
+  /**
+   * Keeps only the doubts of a proof file, so that thousands of proofs need not stay in memory. Give the result to `answer` in place of the
+   * file, so that a proof of many tokens is opened only once.
+   */
+  openProof(proof: Uint8Array, name?: string): OpenedProof | EvidenceFileRefusal {
+    return this.#opener.openProof(proof, this.#keepDoubts(name));
   }
 
-  /** As `addDoubtsOf`. Give the result to `judge` in place of the file, so that a proof of many tokens is opened only once. */
-  openProof(proof: Uint8Array): OpenedProof | EvidenceFileRefusal {
-    return this.#opener.openProof(proof, this.#keepDoubts);
-  }
-
-  /** Verifies an evidence file or a list file, and keeps only its doubts. Give the result to `judge` for as long as you keep it. */
+  /** Verifies an evidence file or a list file, and keeps only its doubts. Give the result to `answer` for as long as you keep it. */
   openFile(file: Uint8Array): Source | EvidenceFileRefusal {
     return recogniseEvidence(file) === null
       ? refusalOfForeign(file)
-      : this.#opener.open(file, this.#keepDoubts);
+      : this.#opener.open(file, this.#keepDoubts());
   }
 
   /** False if the file is an hourly list that would take the added hourly lists beyond this size. The pool itself sets no limit. */
@@ -243,7 +236,7 @@ export class PooledEvidence {
     const { token } = query;
     const sources = this.#sourcesOf(query, further);
     if ('ok' in sources) return refusedAnswer(sources);
-    const { decided, byAudits, replaced } = decide(query, sources, {
+    const decision = decide(query, sources, {
       opener: this.#opener,
       doubts: this.#doubts,
       inLog,
@@ -251,26 +244,18 @@ export class PooledEvidence {
       cluster: this.#trust.clusterId,
       tokenVerifier: this.#tokenVerifier,
     });
-    const verdict =
-      decided && (token ? this.#withOutsideDate(decided.verdict, token, sources) : decided.verdict);
-    const searched = verdict?.stance?.needsRecord === true ? (decided?.devices ?? []) : [];
-    const lists = token === null ? [] : searched.map((device) => listFileName(device, hourOf(token)));
+    const summed = decision.verdict;
+    const verdict = summed && token ? this.#withOutsideDate(summed, token, sources) : summed;
+    const lists =
+      token === null ? [] : decision.listedBy.map((device) => listFileName(device, hourOf(token)));
     return {
       verdict,
-      parts: () => (decided === null || token === null ? [] : this.#partsOf(decided, token, sources)),
-      byAudits: byAudits?.judged ?? null,
-      isByAudits: decided !== null && 'judged' in decided && this.#demand === undefined,
+      parts: () => (verdict && token ? this.#partsOf(decision.counted(), verdict, token, sources) : []),
+      byAudits: decision.byAudits,
+      isByAudits: decision.isByAudits && this.#demand === undefined,
       usefulLists: [...new Set([...(verdict?.missingLists ?? []), ...lists])],
-      replacedProofs: proofsAmong(replaced, further),
+      replacedProofs: proofsAmong(decision.replaced, further),
     };
-  }
-
-  /** The answer with all its parts. Null if coverage statements decide it, or an outside date is demanded; `judge` then has the answer. */
-  judgeMoment(token: Uint8Array): JudgedMoment | MomentRefusal | null {
-    const query = readMomentQuery({ token });
-    if ('ok' in query) return query;
-    const { byAudits, isByAudits } = this.answer(query, []);
-    return isByAudits ? byAudits : null;
   }
 
   /** Says whether a verified certificate can be relied on, given the doubts in all the added files. */
@@ -279,24 +264,9 @@ export class PooledEvidence {
     return certificateWithDoubts(audit, { file, inLog, now: timeOfAgeing(this.#now) });
   }
 
-  /** The files that give the same answer for this token, for `encodeProofFile`. Empty if there is no evidence for it. */
-  partsFor(
-    token: TimeStampToken,
-    _bytes?: Uint8Array,
-    further: readonly FurtherEvidence[] = [],
-    fromLog?: FromLog,
-  ): readonly Uint8Array[] {
-    return this.answerToken(token, further, fromLog).parts();
-  }
-
-  /** A report in any of the doubts files that this key of a unit was stolen. @param key SHA-256 of its SubjectPublicKeyInfo */
+  /** `PooledDoubts.theftOf` */
   theftOf(key: Uint8Array): Theft | null {
-    for (const { device } of this.#doubts.theftReports) {
-      const known = this.#doubts.of(device);
-      const doubt = known?.doubts.find((one) => isTheftOf(one, key));
-      if (known && doubt) return { doubt, knownAt: known.asOf, files: this.#doubts.filesOf([device]) };
-    }
-    return null;
+    return this.#doubts.theftOf(key);
   }
 
   /** The devices whose doubts files were added. */
@@ -315,17 +285,22 @@ export class PooledEvidence {
     return !doubts.ok || this.#doubts.knowMoreThan(doubts);
   }
 
+  #keepDoubts(name?: string): KeepDoubts {
+    return (doubts, bytes) => this.#doubts.keep(doubts, bytes, name);
+  }
+
   #partsOf(
-    { devices, files, verdict }: Candidate,
+    counted: readonly JudgedSource[],
+    { theftReportedAt, facts }: Verdict,
     token: TimeStampToken,
     sources: readonly Source[],
   ): readonly Uint8Array[] {
+    const devices = counted.flatMap((source) => source.devices);
     // Only the file of another device may report the theft.
-    const theft =
-      verdict.theftReportedAt !== undefined && verdict.stance ? this.theftOf(verdict.stance.key) : null;
+    const theft = theftReportedAt !== undefined && facts?.key ? this.theftOf(facts.key) : null;
     const doubts = new Set([...this.#doubts.filesOf(devices), ...(theft?.files ?? [])]);
     const lists = sources.flatMap((source) => source.lists).filter(({ device }) => devices.includes(device));
-    return [...files(), ...doubts, ...excerptsOfLists(lists, token)];
+    return [...counted.flatMap(({ files }) => files()), ...doubts, ...excerptsOfLists(lists, token)];
   }
 
   #withOutsideDate(verdict: Verdict, token: TimeStampToken, sources: readonly Source[]): Verdict {
@@ -355,8 +330,9 @@ export class PooledEvidence {
     file: Uint8Array,
     kind: 'bracket' | 'supplement' | 'receipt',
     digest: string,
+    name: string | undefined,
   ): AddedEvidence | EvidenceFileRefusal {
-    const loose = this.#opener.openLoose(file, this.#keepDoubts);
+    const loose = this.#opener.openLoose(file, this.#keepDoubts(name));
     if (!loose.ok) return loose;
     this.#loose.push(loose);
     const added: AddedEvidence = { ok: true, kind };
@@ -412,7 +388,7 @@ export class PooledEvidence {
   #openTogether(files: readonly Uint8Array[], fromLog?: FromLog): Source | EvidenceFileRefusal {
     const sources: Source[] = [];
     for (const file of files) {
-      const source = this.#opener.open(file, this.#keepDoubts);
+      const source = this.#opener.open(file, this.#keepDoubts());
       if (!source.ok) return source;
       const isFetched = source.brackets.length > 0 && fromLog?.files.includes(file) === true;
       sources.push({ ...source, isFetched });
@@ -422,7 +398,7 @@ export class PooledEvidence {
 }
 
 const refusedAnswer = (refusal: EvidenceFileRefusal): DetailedAnswer => ({
-  verdict: unverifiedEvidence({ codes: [refusal.code], message: refusal.message }),
+  verdict: unverifiedEvidence({ codes: [refusal.code], message: causeOfRefusal(refusal).message }),
   parts: () => [],
   byAudits: causeOfRefusal(refusal),
   isByAudits: true,

@@ -1,7 +1,10 @@
 /** The verified doubts files in an evidence pool, by device. They count for every token, whichever file brought them. */
 
 import { equalBytes } from '#base/bytes.js';
+import type { TaiNs } from '#base/time/types.js';
+import { isTheftOf, type Theft } from '../answer/theft.js';
 import type { Closing } from '../doubts/closing.js';
+import { isAboutKey, isWithdrawn, type Doubt } from '../doubts/doubt.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import {
   addsToDoubts,
@@ -9,15 +12,18 @@ import {
   lastOfEachHistory,
   mergeDoubts,
   type MergedDoubts,
+  type NamedDoubts,
 } from '../doubts/histories.js';
+import { isSameDoubt } from '../doubts/known-doubts.js';
 
 export class PooledDoubts {
   /** By device, the files that no later one continues. */
-  readonly #files = new Map<string, readonly (VerifiedDoubts & { readonly bytes: Uint8Array })[]>();
+  readonly #files = new Map<string, readonly (NamedDoubts & { readonly bytes: Uint8Array })[]>();
   /** What every question derives from those files, until they change. */
   readonly #merged = new Map<string, MergedDoubts>();
   #theftReports: readonly VerifiedDoubts[] | undefined;
   #closed: Closing | null = null;
+  #recoveries = 0;
   #changes = 0;
 
   /** How often a file has changed what is kept. */
@@ -42,14 +48,21 @@ export class PooledDoubts {
     return this.#theftReports;
   }
 
-  keep(doubts: VerifiedDoubts, bytes: Uint8Array): void {
+  /** The most recoveries that any file shows. */
+  get recoveries(): number {
+    return this.#recoveries;
+  }
+
+  /** @param name of the file or the cache that has brought these doubts */
+  keep(doubts: VerifiedDoubts, bytes: Uint8Array, name?: string): void {
     const known = this.#files.get(doubts.device) ?? [];
     if (known.some((one) => one.bytes === bytes || equalBytes(one.bytes, bytes))) return;
-    const kept = lastOfEachHistory([...known, { ...doubts, bytes }]);
+    const kept = lastOfEachHistory([...known, { ...doubts, bytes, name }]);
     if (kept.length === known.length && kept.every((one, i) => one === known[i])) return;
     this.#files.set(doubts.device, kept);
     this.#merged.delete(doubts.device);
     this.#theftReports = undefined;
+    this.#recoveries = Math.max(this.#recoveries, doubts.recoveries.length);
     this.#changes += 1;
     if ((doubts.closed ?? this.#closed) !== null)
       this.#closed = closingAmong([...this.#files.values()].flat());
@@ -61,6 +74,24 @@ export class PooledDoubts {
     this.#merged.set(device, merged);
     // The file of another device may show that the log was opened again.
     return merged.closed !== undefined && this.#closed === null ? { ...merged, closed: undefined } : merged;
+  }
+
+  /** A report in any file that this key of a unit was stolen, unless a newer file shows its withdrawal. @param key SHA-256 of its SubjectPublicKeyInfo */
+  theftOf(key: Uint8Array): Theft | null {
+    const files = this.theftReports.flatMap(({ device }) => this.of(device) ?? []);
+    const isWithdrawnSince = (theft: Doubt, asOf: TaiNs): boolean =>
+      files.some(
+        (file) =>
+          file.asOf > asOf &&
+          file.doubts.some(
+            (doubt) => isSameDoubt(doubt, theft) && isAboutKey(doubt, key) && isWithdrawn(doubt),
+          ),
+      );
+    for (const { device, doubts, asOf } of files.sort((a, b) => Number(b.asOf - a.asOf))) {
+      const doubt = doubts.find((one) => isTheftOf(one, key) && !isWithdrawnSince(one, asOf));
+      if (doubt !== undefined) return { doubt, knownAt: asOf, files: this.filesOf([device]) };
+    }
+    return null;
   }
 
   filesOf(devices: readonly string[]): readonly Uint8Array[] {

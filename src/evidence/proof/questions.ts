@@ -26,6 +26,7 @@ import type { OpenedProof } from './sources.js';
 import type { TaaPool, TaaPools } from './taa-pools.js';
 
 export interface SupportingFile {
+  readonly name?: string | undefined;
   readonly bytes: Uint8Array;
   /** What its name says that it is. That counts only if the contents say nothing, as in a file that is cut off. */
   readonly namedAs?: EvidenceKind | null | undefined;
@@ -115,7 +116,7 @@ class PooledFiles<File extends SupportingFile> {
   constructor(pools: TaaPools, files: readonly File[]) {
     for (const file of files) {
       const kind = recogniseEvidence(file.bytes);
-      const { taken, refusal } = pools.add(file.bytes, kind === 'proof' ? 'openProof' : 'add');
+      const { taken, refusal } = pools.add(file.bytes, kind === 'proof' ? 'openProof' : 'add', file.name);
       this.#kinds.set(file, kind ?? file.namedAs ?? null);
       if (refusal !== null) this.#setAside.set(file, { file, refusal, isPartlyUsed: taken.length > 0 });
       for (const { by, added } of taken)

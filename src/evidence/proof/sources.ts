@@ -12,6 +12,7 @@ import { cachingVerifier } from '#base/caches/signature-cache.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import {
   notProven,
+  unreadable,
   verifyEvidenceFile,
   type EvidenceFileRefusal,
   type VerifiedEvidence,
@@ -77,30 +78,19 @@ export const isEmptySource = ({ brackets, coverage, lists }: Source): boolean =>
 
 const emptyPart: Part = { ok: true, brackets: [], coverage: [], lists: [], doubts: [] };
 
-const unreadable: EvidenceFileRefusal = {
-  ok: false,
-  code: 'EVIDENCE_UNREADABLE',
-  message:
-    'this is not an evidence file, a proof file or a list of tokens, or it is incomplete or of a newer version',
-};
-
-export const tooManyItems: EvidenceFileRefusal = {
-  ...unreadable,
-  message: 'the file holds more items than any genuine evidence',
-};
+const tooManyItems = unreadable({ code: 'FILE_HAS_TOO_MANY_ITEMS' });
 
 /** Names what a failed download leaves. */
 export function refusalOfForeign(file: Uint8Array): EvidenceFileRefusal {
-  if (file.length === 0) return { ...unreadable, message: 'the file is empty; get it again' };
+  if (file.length === 0) return unreadable({ code: 'FILE_EMPTY' });
   if (looksLikeCborMap(file) && exceedsBudget(file)) return tooManyItems;
-  return /^\s*<(!doctype )?html/i.test(new TextDecoder().decode(file.subarray(0, 64)))
-    ? { ...unreadable, message: 'this is not an evidence file but a web page; download the file itself' }
-    : unreadable;
+  const isWebPage = /^\s*<(!doctype )?html/i.test(new TextDecoder().decode(file.subarray(0, 64)));
+  return isWebPage ? unreadable({ code: 'FILE_IS_WEB_PAGE' }) : unreadable();
 }
 
-/** A refusal in the terms of `judgeMoment`, which takes a file of no known kind for a damaged receipt. */
-export const causeOfRefusal = ({ cause, message }: EvidenceFileRefusal): MomentRefusal =>
-  cause ?? { ok: false, codes: ['RECEIPT_UNREADABLE'], message };
+/** A refusal in the terms of the single audits, which take a file of no known kind for a damaged receipt. */
+export const causeOfRefusal = ({ cause }: EvidenceFileRefusal): MomentRefusal =>
+  cause ?? { ok: false, codes: ['RECEIPT_UNREADABLE'], message: 'a file cannot be read as evidence' };
 
 export class SourceOpener {
   /** With a cache of signatures. */
@@ -146,7 +136,7 @@ export class SourceOpener {
   /** Each part is opened once, however many tokens name it. */
   openProof(file: Uint8Array, keepDoubts: KeepDoubts): OpenedProof | EvidenceFileRefusal {
     const proof = orNull(() => decodeProofFile(file));
-    if (proof === null) return unreadable;
+    if (proof === null) return unreadable();
     if (exceedsBudget(...proof.files)) return tooManyItems;
     const opened = new Map<Uint8Array, Source>();
     for (const part of proof.files) {
@@ -185,7 +175,7 @@ export class SourceOpener {
       return verified.ok ? { ...emptyPart, lists: [verified] } : notProven(verified);
     }
     const brackets = excerpt === null ? [] : [{ bytes: new Uint8Array(file), opened }];
-    if (doubts === null) return excerpt === null ? unreadable : { ...emptyPart, brackets };
+    if (doubts === null) return excerpt === null ? unreadable() : { ...emptyPart, brackets };
     const verified = verifyDoubts(doubts, this.#trust, this.verifier);
     if (!verified.ok) {
       const cause = { ...verified, message: `the doubts file does not verify: ${verified.message}` };

@@ -10,7 +10,7 @@ import type { SignatureVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { PresentOrFetched } from '../age/present.js';
-import { combineAnswers, keyAtStake } from '../answer/several-taas.js';
+import { combineAnswers, keysAtStake } from '../answer/several-taas.js';
 import type { TaaName, Verdict } from '../answer/token-verdict.js';
 import { trustOfGenesis, type BundleTrust } from '../certificate/bundle.js';
 import type { EvidenceFileRefusal } from '../coverage/file.js';
@@ -116,9 +116,12 @@ export class TaaPools {
     return this.#derive((pool) => pool.withoutEvidence(options));
   }
 
-  /** @param how `openProof` for a proof file that the caller gives to the pool again with its token */
-  add(file: Uint8Array, how: 'add' | 'openProof' = 'add'): Sorted {
-    return this.#sort<AddedEvidence | OpenedProof>(file, (pool, share) => pool[how](share));
+  /**
+   * @param how `openProof` for a proof file that the caller gives to the pool again with its token
+   * @param name for a reason that must say where a doubt stands
+   */
+  add(file: Uint8Array, how: 'add' | 'openProof' = 'add', name?: string): Sorted {
+    return this.#sort<AddedEvidence | OpenedProof>(file, (pool, share) => pool[how](share, name));
   }
 
   /** `PooledEvidence.openFile` by the pool of the TAA that has signed the file. */
@@ -137,12 +140,12 @@ export class TaaPools {
 
   /** @param verdicts of each pool about one token */
   combine(verdicts: readonly (Verdict | null)[]): Verdict | null {
-    const key = keyAtStake(verdicts);
+    const keys = keysAtStake(verdicts);
     return combineAnswers(
       this.all.map(({ taa, pool }, i) => ({
         taa,
         verdict: verdicts[i] ?? null,
-        theft: key && pool.theftOf(key),
+        thefts: keys.flatMap((key) => pool.theftOf(key) ?? []),
       })),
     );
   }
@@ -189,11 +192,11 @@ export class TaaPools {
     const note = checkpointOf(foreign)?.checkpoint;
     const origin = (note && readCheckpoint(note)?.checkpoint.origin) ?? '';
     const name = this.#origins.includes(origin) ? undefined : FOREIGN_ORIGIN.exec(origin)?.[1];
-    const message =
-      name === undefined
-        ? 'it was altered, or is of a TAA whose genesis is not given'
-        : `it is of the TAA ${name}, whose genesis is not given`;
-    return { ok: false, code: 'EVIDENCE_NOT_PROVEN', message };
+    return {
+      ok: false,
+      code: 'EVIDENCE_NOT_PROVEN',
+      reason: { code: 'FILE_OF_UNKNOWN_TAA', taa: name ?? null },
+    };
   }
 }
 

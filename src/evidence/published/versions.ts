@@ -14,7 +14,7 @@ import type { VerifiedTokenLists } from '../moment/list-file.js';
 import { PooledDoubts } from '../proof/pooled-doubts.js';
 
 export interface KeptDoubts extends VerifiedDoubts {
-  /** A doubts file, which an `EvidencePool` takes. */
+  /** A doubts file, which an evidence pool takes. */
   readonly bytes: Uint8Array;
 }
 

@@ -63,6 +63,13 @@ const tellsWhatToDo = (reason: Reason): boolean => ['advice', 'prospect'].includ
 export const withoutAdvice = (reasons: readonly Reason[]): readonly Reason[] =>
   reasons.filter((reason) => !tellsWhatToDo(reason));
 
+export const onlyAdvice = (reasons: readonly Reason[]): readonly Reason[] => reasons.filter(tellsWhatToDo);
+
+export const causesFirst = (reasons: readonly Reason[]): readonly Reason[] => [
+  ...withoutAdvice(reasons),
+  ...onlyAdvice(reasons),
+];
+
 /** For the reasons of a token in an answer that depends on more than that token. For example, a changed document never becomes Yes. */
 export const withoutProspects = (reasons: readonly Reason[]): readonly Reason[] =>
   reasons.filter((reason) => kindOf(reason) !== 'prospect');
@@ -75,9 +82,9 @@ export const withoutProspects = (reasons: readonly Reason[]): readonly Reason[] 
 export function inReadingOrder(answer: string, given: readonly Reason[]): readonly Reason[] {
   const reasons = distinctReasons(answer === 'provisional' ? given : withoutProspects(given));
   const causes = withoutAdvice(reasons);
-  const advice = reasons.filter(tellsWhatToDo);
+  const advice = onlyAdvice(reasons);
   if (answer === 'notShown') return [...(advice.length > 0 ? advice : [seekOtherProof]), ...causes];
-  if (answer !== 'provisional') return [...causes, ...advice];
+  if (answer !== 'provisional') return causesFirst(reasons);
   const openings = causes.filter((reason) => kindOf(reason) === 'opening');
   return [...openings, ...advice, ...causes.filter((reason) => !openings.includes(reason))];
 }

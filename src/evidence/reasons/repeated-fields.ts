@@ -19,7 +19,6 @@ export function repeatedFields(reasons: readonly Reason[]): RepeatedFields {
   const wrongClock = findReason(reasons, 'WRONG_CLOCK_REPORTED');
   const contradiction = findReason(reasons, 'DOUBTS_CONTRADICT')?.contradiction;
   return {
-    ...findReason(reasons, 'SENTENCE_OF_CALLER')?.fields,
     ...(wrongClock && { wrongClockReportedAt: wrongClock.at }),
     ...(hasReason(reasons, 'ADD_FINAL_EVIDENCE', 'GET_GAP_PROOF') && { needsFinalEvidence: true }),
     ...(contradiction && { contradiction }),

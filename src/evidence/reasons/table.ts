@@ -15,7 +15,6 @@ import type { AuditAnchor } from '../moment/anchors.js';
 import type { Basis } from '../moment/basis.js';
 import type { Restriction } from '../moment/restriction.js';
 import type { Reason, Refusal } from './reason.js';
-import type { RepeatedFields } from './repeated-fields.js';
 import { advice, cause, opening, prospect, uncoded } from './row.js';
 
 /** An audit may state a leap second that this program does not know, so an instant comes with the table that makes it UTC. */
@@ -157,6 +156,8 @@ export const reasonTable = {
   DOUBT_AWAITS_DECISION: cause(),
   /** Two lists of doubts from one TAA contradict each other. */
   DOUBTS_CONTRADICT: cause<{ readonly contradiction: Contradiction; readonly taa?: string }>(),
+  /** Only an earlier list has the doubt, because a recovery has lost the doubt, or the newest list omits it. */
+  DOUBT_OF_EARLIER_LIST: cause<{ readonly file: string | null }>(),
   /** The evidence shows a theft of the device's key, and no list of doubts says since when. */
   THEFT_UNEXPLAINED: cause(),
   /** The evidence shows a recovery, and no list of doubts says which records are lost. */
@@ -285,7 +286,7 @@ export const reasonTable = {
   /// The evidence
   /** No evidence about the token's TSA is given. */
   NO_EVIDENCE: cause('askForProof'),
-  /** The TAA's server has failed, and no recent copy stands in. `next` is then `fetchEvidence`, even after a Yes, unless the document is at fault or gets No. */
+  /** The TAA's server has failed and no recent copy stands in, or the token has no record and the server's evidence is over seven days old. `next` is then `fetchEvidence`, even after a Yes, unless the document is at fault or gets No. */
   EVIDENCE_NOT_FETCHED: cause(),
   /** The evidence does not verify. */
   EVIDENCE_NOT_VERIFIED: cause<{ readonly refusal: Refusal }>(),
@@ -307,6 +308,28 @@ export const reasonTable = {
   INDEX_NOT_READY: cause<{ readonly progress: { readonly read: number; readonly size: number } | string }>(),
   /** A part of the log that could show a removed unit cannot be read. */
   LOG_UNREADABLE: cause(),
+
+  /// Why a file is not used as evidence
+  /** The file is empty, as after a failed download. */
+  FILE_EMPTY: cause(),
+  /** The file is a web page, such as a login page that was saved in place of the evidence. */
+  FILE_IS_WEB_PAGE: cause(),
+  /** The file is no evidence, is cut off, or is of a newer version. */
+  FILE_IS_NO_EVIDENCE: cause(),
+  /** The file holds more items than any genuine evidence. */
+  FILE_HAS_TOO_MANY_ITEMS: cause(),
+  /** A signature or a proof in the file does not hold, or the file does not belong to the others. */
+  FILE_NOT_PROVEN: cause<{ readonly refusal: Refusal }>(),
+  /** No trusted TAA has signed the file. */
+  FILE_OF_UNKNOWN_TAA: cause<{ readonly taa: string | null }>(),
+  /** The file is the genesis of a TAA that the reader has not named. */
+  GENESIS_NOT_TRUSTED: cause(),
+  /** The file is named like a genesis, but is none. */
+  GENESIS_UNREADABLE: cause(),
+  /** The log is of a TAA whose genesis is not given. */
+  LOG_OF_UNKNOWN_TAA: cause<Taa & { readonly fingerprint: string }>(),
+  /** The ZIP file holds more evidence than fits into memory. */
+  ZIP_HOLDS_TOO_MUCH_EVIDENCE: cause(),
 
   /// Audit certificates
   /** The certificate is genuine, and its audit was passed. */
@@ -540,7 +563,7 @@ export const reasonTable = {
   /** No evidence is known to change the answer, so look for other proof of the date. */
   SEEK_OTHER_PROOF: advice('askSender'),
 
-  // Programs do not get the codes from here on. A warning has a code of its own, and a caller's own judge has none.
+  // Programs do not get the codes from here on. A warning has a code of its own.
   SIGNATURE_MISMATCH: uncoded(),
   CHANGED_AFTER_SIGNATURE: uncoded<Quoting>(),
   STAMP_MISMATCH: uncoded<{ readonly file: string }>(),
@@ -551,5 +574,4 @@ export const reasonTable = {
   STOLEN_KEY_MAY_BE_REFUSED: uncoded<At>(),
   KEEP_PROOF_FILE: uncoded(),
   IN_PACKED_FILES: uncoded<Quoting & { readonly file: string; readonly others: number }>(),
-  SENTENCE_OF_CALLER: uncoded<{ readonly text: Bilingual; readonly fields?: RepeatedFields }>(),
 } as const;

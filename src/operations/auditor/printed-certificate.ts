@@ -9,8 +9,9 @@ import { nodeVerifier } from '#base/crypto.js';
 import type { Language } from '#base/language.js';
 import { posixNsFromTai, taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import { JUST_FETCHED, timeOfAgeing } from '#evidence/age/present.js';
-import { judgeCertificate } from '#evidence/proof/judges.js';
+import { JUST_FETCHED } from '#evidence/age/present.js';
+import { askAboutCertificate } from '#evidence/proof/questions.js';
+import { TaaPools, type TaaPool } from '#evidence/proof/taa-pools.js';
 import {
   trustOfGenesis,
   verifyCertificateBundle,
@@ -27,6 +28,7 @@ import {
 import { fontWarning } from '#reporting/reports/rendering/font.js';
 import { textOf } from '#reporting/reports/rendering/page.js';
 import { pdfOf, type Attachment } from '#reporting/reports/rendering/pdf.js';
+import { causeOfRefusal } from '#evidence/proof/sources.js';
 import { ProofError } from './evidence/leaf-proof.js';
 import { currentDoubts, type EvidenceSource } from './evidence/source.js';
 
@@ -59,11 +61,12 @@ export async function printCertificate(
   const { genesis, hash } = verifyGenesis(evidence.genesis, nodeVerifier);
   const trust = trustOfGenesis(genesis);
   const audit = verifyCertificateBundle(null, evidence.receipt, trust, nodeVerifier);
-  const now = timeOfAgeing(evidence.present);
-  const judged = audit.ok
-    ? judgeCertificate(audit, evidence.doubts, trust, nodeVerifier, evidence.inLog, now)
-    : audit;
-  if (!judged.ok) throw new ProofError(`the certificate is not printed: ${judged.message}`);
+  if (!audit.ok) throw notPrinted(audit);
+  const pools = TaaPools.ofTrust(trust, nodeVerifier, evidence.present);
+  const doubts = evidence.doubts.map((bytes) => ({ bytes, namedAs: 'doubts' as const }));
+  const subject = { audit, by: pools.all[0] as TaaPool };
+  const { judged, unreplaced } = askAboutCertificate(pools, doubts, subject, evidence.inLog);
+  if (unreplaced !== null) throw notPrinted(causeOfRefusal(unreplaced.refusal));
 
   const attachments = attach(evidence, judged.audit);
   const facts: CertificateFacts = {
@@ -148,3 +151,6 @@ export async function fetchPrintedCertificate(
   const printed = await printCertificate(evidence, names, language);
   return { ...printed, fileName: `certificate-${source.name.replace(/[^\w.-]/g, '_')}-${sequence}.pdf` };
 }
+
+const notPrinted = ({ message }: { readonly message: string }): ProofError =>
+  new ProofError(`the certificate is not printed: ${message}`);

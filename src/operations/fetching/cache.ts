@@ -69,6 +69,10 @@ export class EvidenceCache {
     this.#folder = folder;
   }
 
+  get folder(): string | null {
+    return this.#folder;
+  }
+
   /** Why a file could not be kept; null if all could. */
   get fault(): string | null {
     return this.#fault;

@@ -20,8 +20,9 @@ import { TsaFinder, type EvidenceIndex, type IndexedTsa } from '#evidence/publis
 import { evidenceFileName } from '#evidence/published/names.js';
 import { doubtsFilesIn, hasFewerRecords, isEarlierVersion, standsIn } from '#evidence/published/versions.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
-import { damaged, EARLIER_VERSION, warningAbout } from '#verifier/fetching/faults.js';
+import { damaged, EARLIER_VERSION, warningAbout, isNotRenewed } from '#verifier/fetching/faults.js';
 import { verifyServedList, type ListVerifier } from '#verifier/fetching/served-list.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 import { places } from './cache.js';
 import type { CachedServer, Obtained, Wanted } from './cached-server.js';
 
@@ -100,6 +101,12 @@ export class PublishedFolder {
     return this.#listOf(wanted, file.bytes, file === held);
   }
 
+  /** Whether the server's own evidence for this token is over seven days old. Call `addEvidenceFor` first. */
+  isOutdatedFor(token: TimeStampToken): boolean {
+    const { warnings } = this.#server;
+    return this.#finder.tsasOf(token).some(({ name }) => isNotRenewed(warnings.get(evidenceFileName(name))));
+  }
+
   hasListFailed(name: string): boolean {
     return this.#lists.get(name) === 'failed';
   }
@@ -112,7 +119,7 @@ export class PublishedFolder {
       place: places.evidence(this.fingerprint, device),
       verify: (bytes) => {
         const value = verifyEvidenceFile(bytes, this.#trust, nodeVerifier);
-        if (!value.ok) return damaged(value.message);
+        if (!value.ok) return damaged(explainRefusal(value).en);
         return value.device === device ? { value } : damaged('it is of another TSA than the index says');
       },
       admit: async (served, held) => {

@@ -46,6 +46,7 @@ import { removeWithdrawnFiles, type ConsentSource, type Withdrawals } from './wi
 import type { PossiblyOld } from '../cluster-client/possibly-old.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayReplaceEvidence } from '#evidence/doubts/replacement.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 
 /** Nodes need minutes. This still leaves half a day before a token is four days old. */
 const OVERDUE_AFTER = 6n * HOUR;
@@ -126,7 +127,7 @@ export async function publishDevice(
   const verified = verifyEvidenceFile(file, trustOfGenesis(genesis), nodeVerifier);
   if (!verified.ok)
     throw new ProofError(
-      `the evidence of ${name} does not verify with this genesis, and is not published: ${verified.message}`,
+      `the evidence of ${name} does not verify with this genesis, and is not published: ${explainRefusal(verified).en}`,
     );
   const old = connection.possiblyOld;
   // The TSA may have withdrawn its consent since, or got a doubt.

@@ -1,6 +1,6 @@
 /** Writes the files that let a reader find the evidence in a published folder: the genesis, the index, and the page for all TSAs. */
 
-import { readdir } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesOf } from '#base/bytes.js';
 import { genesisDocument, genesisHash } from '#evidence/genesis.js';
@@ -10,6 +10,8 @@ import { FOLDER_PAGE_NAME, GENESIS_NAME, INDEX_NAME } from '#evidence/published/
 import { readFileIfPresent } from '#node/store/backup/files.js';
 import { writePublicFile } from '#platform/files/atomic-file.js';
 import { folderPage } from '#verifier/pages/pages.js';
+import { decodeEvidenceFile } from '#evidence/coverage/file.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
 import {
   fileOfAnotherTaaKept,
@@ -62,9 +64,16 @@ async function writeIndex({ genesis, choices }: FolderSource, directory: string)
   const names = namesOfEvidence(await readdir(directory)).filter(isIdentityName);
   const tsas: IndexedTsa[] = [];
   for (const name of names.toSorted()) {
-    const held = await readPublishedOrNull(filesOf(directory, name).evidence, genesis);
+    const { evidence } = filesOf(directory, name);
+    const held = await readPublishedOrNull(evidence, genesis);
     if (held === null || choices.get(held.device)?.isPublic === false) continue;
-    tsas.push({ name, device: held.device, certificates: [...held.certificates.values()] });
+    // The holder of a fresh token must find the file even if no statement names the token's unit yet.
+    const { certificates } = decodeEvidenceFile(await readFile(evidence));
+    tsas.push({
+      name,
+      device: held.device,
+      certificates: certificates.flatMap((der) => readUnitCertificate(der) ?? []),
+    });
   }
   const fingerprint = genesisHash(genesisDocument(genesis));
   await writePublicFile(path, encodeIndex({ fingerprint, tsas }));

@@ -3,7 +3,7 @@
  * of `taa/verify`. For each document it answers three questions: is the document unchanged, since when, and
  * do audits vouch for the clock of its TSA?
  *
- * ./examine-folder.ts finds the stamps of each document, a `TokenJudge` from the caller gives the answer for
+ * ./examine-folder.ts finds the stamps of each document, a `Judge` from the examination gives the answer for
  * each time-stamp token, and ./result.ts combines the answers. This file connects those steps, and leaves out
  * the documents that lie outside the period that the caller asks for.
  */
@@ -11,9 +11,8 @@
 import type { TaiNs } from '#base/time/types.js';
 import { isCovered } from '#evidence/answer/answer.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
-import { readVerdict, type TokenJudge } from '#evidence/messages/token-verdict.js';
 import { examineFolder, type ExaminedFile } from './examine-folder.js';
-import { openFolder, type Folder } from './folder.js';
+import type { Folder } from './folder.js';
 import { lookAhead } from './look-ahead.js';
 import { wordResult } from './output/result-words.js';
 import { judgeDocument, type JudgedDocument } from './result.js';
@@ -23,7 +22,7 @@ import { hasClockJudged, isStamp, type StampFinding, type FoundStamp } from './s
 import { withEvidenceUnfetched, type IsUnfetched } from './unfetched.js';
 import { isStampMismatch } from './warnings.js';
 
-/** The options of `checkDocuments`: the period whose stamps are checked, which stamps count, and a callback for progress. */
+/** The options of a check: the period whose stamps are checked, which stamps count, and a callback for progress. */
 export interface CheckOptions {
   /**
    * The start of the period. A document that is unchanged since a time before this instant is left out. Any
@@ -50,41 +49,6 @@ export interface CheckOptions {
   readonly onProgress?: (filesDone: number, fileCount: number) => void;
 }
 
-/**
- * Yields a row for each stamp, and for everything that could not be checked. Documents with a stamp beside them come first.
- * @throws only what `judge` throws
- */
-export async function* checkDocuments(
-  files: readonly DocumentFile[],
-  judge: TokenJudge,
-  options: CheckOptions = {},
-): AsyncGenerator<CheckRow, void> {
-  for await (const { rows } of documentResults(files, judge, options)) yield* rows;
-}
-
-/**
- * Yields one result for each document, with the rows that `checkDocuments` yields for it.
- * @throws only what `judge` throws
- */
-export async function* documentResults(
-  files: readonly DocumentFile[],
-  judge: TokenJudge,
-  options: CheckOptions = {},
-): AsyncGenerator<DocumentResult, void> {
-  for await (const { result } of checkFolder(await openFolder(files), adaptJudge(judge), options))
-    if (result !== null) yield result;
-}
-
-/** Lets a check of documents ask the judge that a caller of `taa/verify` has given. */
-export function adaptJudge(judge: TokenJudge): Judge {
-  const adapted: Judge = async (token, bytes) => {
-    const verdict = await judge(token, bytes);
-    return verdict && readVerdict(verdict);
-  };
-  const { knowsSigner, expect } = judge;
-  return Object.assign(adapted, knowsSigner && { knowsSigner }, expect && { expect });
-}
-
 export interface CheckedDocument {
   readonly file: DocumentFile;
   readonly stamps: readonly FoundStamp[];
@@ -98,6 +62,10 @@ export interface CheckedDocument {
 export const deservesProof = ({ result }: CheckedDocument): boolean =>
   result !== null && result.integrity !== 'altered' && result.integrity !== 'unchecked';
 
+/**
+ * Yields each document with its result. Documents with a stamp beside them come first.
+ * @throws only what `judge` throws
+ */
 export async function* checkFolder(
   folder: Folder,
   judge: Judge,
@@ -124,7 +92,9 @@ export async function* checkFolder(
     }
     const judged = await judgeWithZip(examined, judge, options);
     const tokens = [...stamps, ...stampsOfZip].map(({ token }) => token);
-    const lacksFiles = isUnfetched?.(tokens, collectMissingLists(judged.rows)) === true;
+    const rowsOfStamps = judged.rows.filter(({ kind }) => kind !== null);
+    const unrecorded = tokens.filter((_, i) => rowsOfStamps[i]?.recordedAt === null);
+    const lacksFiles = isUnfetched?.(tokens, collectMissingLists(judged.rows), unrecorded) === true;
     const result = wordResult(lacksFiles ? withEvidenceUnfetched(judged) : judged, options.now);
     const isHidden =
       result.integrity === 'unchanged' && result.time !== null

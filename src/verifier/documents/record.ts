@@ -3,6 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import type { CheckedDocument } from './check.js';
 import type { Folder } from './folder.js';
 import type { DocumentResult } from './rows.js';
@@ -27,7 +28,7 @@ export const trustedTaa = ({ genesis, hash }: VerifiedGenesis, pinned: boolean):
 
 /** Why a file or a log was not used as evidence. */
 export interface RefusedEvidence {
-  readonly reason: string;
+  readonly reason: Reason;
   /** It is a proof file, and its parts of trusted TAAs were used. */
   readonly isPartlyUsed: boolean;
   /** It is empty, cut off, too large or no evidence at all. Otherwise it was altered, or is of another TAA. */

@@ -55,7 +55,7 @@ export interface Explained {
   readonly answer: RowAnswer;
   /** Sentences for people. */
   readonly reason: Bilingual;
-  /** The same for programs, in the order of the sentences. The verdict of a caller's own judge adds no code. */
+  /** The same for programs, in the order of the sentences. */
   readonly reasonCodes?: readonly ReasonCode[];
 }
 
@@ -124,7 +124,7 @@ export type Integrity =
 export const isMatching = (integrity: Integrity): integrity is 'unchanged' | 'matches' =>
   integrity === 'unchanged' || integrity === 'matches';
 
-/** One result of `checkDocuments`: the answer for a time-stamp, or a finding about a file. It sets the optional keys too. */
+/** One row of a check: the answer for a time-stamp, or a finding about a file. It sets the optional keys too. */
 export interface CheckRow extends Explained {
   readonly file: string;
   /** The file beside `file` with which the stamp was compared. */
@@ -229,7 +229,7 @@ export function countRow(totals: Totals, { answer }: Pick<Explained, 'answer'>):
   totals[answer] = (totals[answer] ?? 0) + 1;
 }
 
-/** Sums up the totals of `documentResults`. A check without any document has shown nothing, and so is `incomplete`. */
+/** Sums up the totals of a check. A check without any document has shown nothing, and so is `incomplete`. */
 export function overallResult(totals: Totals): 'yes' | 'provisional' | 'incomplete' | 'altered' {
   const answers = Object.keys(totals).filter((answer) => answer !== 'signedLater');
   if (answers.includes('altered')) return 'altered';

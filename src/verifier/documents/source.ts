@@ -11,7 +11,7 @@ export interface ByteSource {
   close?(): void;
 }
 
-/** A file for `checkDocuments`, which opens it when it is needed. */
+/** A file for a check, which opens it when it is needed. */
 export interface DocumentFile {
   /** The path to show. It also decides which token lies beside which document. */
   readonly name: string;

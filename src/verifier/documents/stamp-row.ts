@@ -9,11 +9,12 @@ import {
   forgedToken,
   isUnrelated,
   unitNotHeld,
+  withReasons,
   type Judge,
   type Verdict,
 } from '#evidence/answer/token-verdict.js';
 import { unitName } from '#evidence/answer/tsa-name.js';
-import type { Reason } from '#evidence/reasons/reason.js';
+import { onlyAdvice, type Reason } from '#evidence/reasons/reason.js';
 import { repeatedFields } from '#evidence/reasons/repeated-fields.js';
 import {
   carriedCertificates,
@@ -54,6 +55,8 @@ export async function judgeClock(
   if (!isStamp(finding) || !hasClockJudged(finding)) return null;
   const judged = await judge(finding.token, finding.bytes);
   if (judged === null) return withoutEvidence(finding.token, judge);
+  if (judged.isSignerUnknown === true)
+    return withReasons(await withoutEvidence(finding.token, judge), onlyAdvice(judged.reasons));
   return demandsConfirmed ? demandConfirmed(judged) : judged;
 }
 

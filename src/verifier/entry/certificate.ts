@@ -12,6 +12,7 @@ import type { TaaPools } from '#evidence/proof/taa-pools.js';
 import { examineAudits, type AuditFile } from '../examination/audits.js';
 import { unarmoured } from '../examination/kinds.js';
 import { utcOrNull } from './json.js';
+import { refusalFields, type RefusalFields } from '../documents/output/refusal.js';
 
 /** An audit certificate, with the files that came with it. */
 export interface SentCertificate {
@@ -48,7 +49,7 @@ export interface CertificateAnswer {
   /** The answer says nothing of what became known after this. */
   readonly knownAt: string | null;
   /** The sender's `doubts` if they were not used, and why. */
-  readonly refusedEvidence: readonly { readonly file: 'doubts'; readonly reason: string }[];
+  readonly refusedEvidence: readonly ({ readonly file: 'doubts' } & RefusalFields)[];
 }
 
 /** @param pools get the sender's doubts, so they must serve no other check */
@@ -60,7 +61,7 @@ export function answerCertificate(sent: SentCertificate, pools: TaaPools): Certi
   });
   const { finding, setAside } = examineAudits(pools, files, null);
   const refusedEvidence = setAside.map(
-    ({ refusal }) => ({ file: 'doubts', reason: refusal.message }) as const,
+    ({ refusal }) => ({ file: 'doubts', ...refusalFields(refusal) }) as const,
   );
   if (finding.is === 'refused') return { ...answerOfRefused(finding.refusal), refusedEvidence };
   if (finding.is !== 'certificate') throw new Error('one receipt always asks about its certificate');

@@ -26,6 +26,7 @@ import { FileEvidence } from '../examination/file-evidence.js';
 import { utcOrNull } from './json.js';
 import type { FailedRead, FolderVisit, ReadWarning } from './published/visit.js';
 import { layOut, resultWithoutStamp, type SentFolder } from './sent-folder.js';
+import { refusalFields, type RefusalFields } from '../documents/output/refusal.js';
 
 /** A document, with the files that came with it. */
 export interface SentDocument {
@@ -90,7 +91,7 @@ export interface DocumentAnswer extends FileAnswer {
   /** The sender's proof files that are for none of the stamps. */
   readonly strayProofs: readonly string[];
   /** The sender's evidence that was not used, and why. */
-  readonly refusedEvidence: readonly { readonly file: string; readonly reason: string }[];
+  readonly refusedEvidence: readonly ({ readonly file: string } & RefusalFields)[];
   /** The published files that `read` has failed to give. The answer then rests on cached copies, or `next` is `fetchEvidence`. */
   readonly failedReads: readonly FailedRead[];
   /** The published files that may lack a recent doubt, although `read` has given them. */
@@ -145,7 +146,10 @@ export async function answerDocument(
       .map(({ name }) => givenName(name)),
     usedEvidence: usedEvidence.map(givenName),
     strayProofs: strayProofs.map(givenName),
-    refusedEvidence: [...refusedEvidence].map(([file, { reason }]) => ({ file: givenName(file), reason })),
+    refusedEvidence: [...refusedEvidence].map(([file, refusal]) => ({
+      file: givenName(file),
+      ...refusalFields(refusal),
+    })),
     failedReads: context.visit.failedReads,
     readWarnings: context.visit.readWarnings,
   };

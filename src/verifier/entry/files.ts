@@ -13,6 +13,7 @@ import { FileEvidence } from '../examination/file-evidence.js';
 import { toFileAnswer, type DocumentAnswer, type DocumentContext, type FileAnswer } from './document.js';
 import { layOutFiles, type FileToCheck } from './given-files.js';
 import { requirePaperOptions, withOwnTexts, type PaperOptions } from './papers.js';
+import { refusalFields } from '../documents/output/refusal.js';
 
 /**
  * The options of `Verifier.checkFiles`. Give each date its zone: `new Date('2026-10-01T00:00+09:00')` is midnight in Japan, but
@@ -92,7 +93,10 @@ export class RunningCheck implements FilesCheck {
       skipped: [...skipped, ...skippedFolders],
       usedEvidence,
       strayProofs,
-      refusedEvidence: [...record.refusedEvidence].map(([file, { reason }]) => ({ file, reason })),
+      refusedEvidence: [...record.refusedEvidence].map(([file, refusal]) => ({
+        file,
+        ...refusalFields(refusal),
+      })),
       failedReads: this.#context.visit.failedReads,
       readWarnings: this.#context.visit.readWarnings,
     };

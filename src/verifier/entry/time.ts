@@ -17,6 +17,7 @@ import { examineAudits, refusalOfFile } from '../examination/audits.js';
 import { unarmoured } from '../examination/kinds.js';
 import { dateInMs } from './arguments.js';
 import { utcOrNull } from './json.js';
+import { refusalFields, type RefusalFields } from '../documents/output/refusal.js';
 
 /** A time, with the audits of one TSA around that time. */
 export interface TimeQuestion {
@@ -48,7 +49,7 @@ export interface TimeAnswer {
   /** The answer says nothing of what became known after this. */
   readonly knownAt: string | null;
   /** The files that were not used, by their positions in `evidence`, and why. */
-  readonly refusedEvidence: readonly { readonly index: number; readonly reason: string }[];
+  readonly refusedEvidence: readonly ({ readonly index: number } & RefusalFields)[];
 }
 
 /** @param pools get the doubts in the evidence, so they must serve no other check */
@@ -63,7 +64,7 @@ export function answerTime({ at, evidence }: TimeQuestion, pools: TaaPools, now:
   const { finding, setAside, unreplaced } = examineAudits(withOnlyDoubts(pools), files, asked);
   const refusedEvidence = setAside.map(({ file, refusal }) => ({
     index: file.index,
-    reason: refusal.message,
+    ...refusalFields(refusal),
   }));
   if (unreplaced !== null) return { ...answerOfRefused(refusalOfFile(unreplaced, files)), refusedEvidence };
   if (finding.is === 'refused') return { ...answerOfRefused(finding.refusal), refusedEvidence };

@@ -8,6 +8,7 @@ import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { EvidenceFileRefusal } from '#evidence/coverage/file.js';
 import type { EvidenceKind } from '#evidence/file-kinds.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 import { trustedTaa, type TrustedTaa } from '../documents/record.js';
 import { unarmoured } from '../examination/kinds.js';
 import {
@@ -125,7 +126,7 @@ export class Verifier {
       return { ok: false, code: 'TOO_MANY_LISTS', message };
     }
     const { taken, refusal } = this.#pools.add(bytes);
-    if (refusal !== null) return { ok: false, code: refusal.code, message: refusal.message };
+    if (refusal !== null) return { ok: false, code: refusal.code, message: explainRefusal(refusal).en };
     return { ok: true, kind: taken[0]?.added.kind ?? 'proof' };
   }
 

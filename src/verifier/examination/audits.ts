@@ -21,7 +21,7 @@ import {
   type JudgedMoment,
   type MomentRefusal,
 } from '#evidence/moment/index.js';
-import { noAudits } from '#evidence/proof/judges.js';
+import { noAudits } from '#evidence/proof/fetched-moment.js';
 import {
   askAboutCertificate,
   askAboutMoment,
@@ -30,6 +30,7 @@ import {
 } from '#evidence/proof/questions.js';
 import type { TaaPool, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 import { kindByName } from '../documents/names.js';
 import type { PrintedEvidence } from '../documents/printed-certificate.js';
 import type { FileKind } from './kinds.js';
@@ -153,7 +154,8 @@ function verifyUnderOwnTaa(
 
 /** The refusal that stands in place of an answer. Beside single audits it has their exact codes, and otherwise it names the kind of file. */
 export function refusalOfFile({ file, refusal }: SetAside<AuditFile>, files: readonly AuditFile[]): Refusal {
-  const { code, message, cause } = refusal;
+  const { code, cause } = refusal;
+  const message = explainRefusal(refusal).en;
   if (cause === undefined && file.kind === 'doubts') return { codes: ['DOUBTS_UNREADABLE'], message };
   return cause !== undefined && files.some(isAudit)
     ? cause

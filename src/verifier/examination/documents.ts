@@ -10,7 +10,7 @@ import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { checkFolder, type CheckedDocument, type CheckOptions } from '../documents/check.js';
-import { combineTaas, type TaaEvidence, type TokenEvidence } from '../documents/combine-judges.js';
+import { combineTaas, type TaaEvidence, type TokenEvidence } from '../documents/combine-taas.js';
 import { isAsked, type Folder } from '../documents/folder.js';
 import {
   recordCheck,

@@ -12,7 +12,7 @@ import type { AddedEvidence, DetailedAnswer, FurtherEvidence, PoolAnswer } from 
 import type { Source } from '#evidence/proof/sources.js';
 import type { Sorted, TaaPool, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
-import type { TaaEvidence } from '../documents/combine-judges.js';
+import type { TaaEvidence } from '../documents/combine-taas.js';
 import type { RefusedEvidence } from '../documents/record.js';
 import { ReadError, withOpenFile, type DocumentFile } from '../documents/source.js';
 import { unarmoured } from './kinds.js';
@@ -92,7 +92,7 @@ export class FileEvidence {
   async knowsSigner(token: TimeStampToken): Promise<boolean> {
     for (const taa of this.pools.all) {
       const { verdict } = await this.#answerWith(taa, { token, names: [] }, []);
-      if (verdict?.stance !== undefined) return true;
+      if (verdict?.facts?.key != null) return true;
     }
     return false;
   }
@@ -106,7 +106,7 @@ export class FileEvidence {
     const bytes = await this.#read(file);
     if (bytes === null) return null;
     if (zip !== undefined && !this.#budgetOf(zip).admit(bytes)) {
-      const reason = 'the ZIP file holds more evidence than fits into memory; unpack the ZIP file first';
+      const reason = { code: 'ZIP_HOLDS_TOO_MUCH_EVIDENCE' } as const;
       this.refused.set(file.name, { reason, isPartlyUsed: false, isUnreadable: true });
       return null;
     }
@@ -130,7 +130,7 @@ export class FileEvidence {
 
   /** As `add`, for a file that stays in memory. */
   addBytes(name: string, bytes: Uint8Array, how?: 'openProof'): Sorted {
-    return this.#noted(name, this.pools.add(bytes, how));
+    return this.#noted(name, this.pools.add(bytes, how, name));
   }
 
   /** The names of the proof files that are for none of these tokens. @param tokens their hashes, in hexadecimal */
@@ -170,9 +170,9 @@ export class FileEvidence {
     const ahead = this.#ahead.get(taa);
     ahead?.noteJudged(token);
     const first = await this.#answerWith(taa, { token, names: [] }, further, fromLog);
-    for (const [proof, { message }] of first.replacedProofs)
+    for (const [proof, refusal] of first.replacedProofs)
       for (const { name } of this.#proofs.filesOf(proof))
-        this.replaced.set(name, { reason: message, isPartlyUsed: true });
+        this.replaced.set(name, { reason: { code: 'FILE_NOT_PROVEN', refusal }, isPartlyUsed: true });
     if (first.usefulLists.length === 0) return { verdict: first.verdict, parts: first.parts };
 
     const own = { token, names: first.usefulLists };
@@ -241,7 +241,7 @@ export class FileEvidence {
     if (taken.length > 0) this.added.add(name);
     if (refusal !== null)
       this.refused.set(name, {
-        reason: refusal.message,
+        reason: refusal.reason,
         isPartlyUsed: taken.length > 0,
         ...(refusal.code === 'EVIDENCE_UNREADABLE' && { isUnreadable: true }),
       });
@@ -271,7 +271,8 @@ export class FileEvidence {
       });
     } catch (error) {
       if (!(error instanceof ReadError)) throw error;
-      this.refused.set(file.name, { reason: error.message, isPartlyUsed: false, isUnreadable: true });
+      const reason = { code: 'FILE_UNREADABLE', detail: error.message } as const;
+      this.refused.set(file.name, { reason, isPartlyUsed: false, isUnreadable: true });
       return null;
     }
   }

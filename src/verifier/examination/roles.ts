@@ -103,8 +103,8 @@ async function setAsideGeneses(
     refused.set(
       file.name,
       isGenesis
-        ? { reason: 'it is the genesis of a TAA that this check does not trust', isPartlyUsed: false }
-        : { reason: 'it cannot be read as a genesis', isPartlyUsed: false, isUnreadable: true },
+        ? { reason: { code: 'GENESIS_NOT_TRUSTED' }, isPartlyUsed: false }
+        : { reason: { code: 'GENESIS_UNREADABLE' }, isPartlyUsed: false, isUnreadable: true },
     );
     setAside.push(file);
   }

@@ -66,7 +66,11 @@ const MAX_AGE_SECONDS = Number(HOUR / NS_PER_S);
  * @param evidence absent for the index, which bears no date
  */
 export function warningAbout(ageSeconds: number, now: TaiNs, evidence?: HeldCopy): ServerWarning | null {
-  if (ageSeconds > MAX_AGE_SECONDS) return { cause: 'cached', ageSeconds };
-  if (evidence === undefined || standsIn(evidence, now)) return null;
-  return { cause: 'notRenewed', knownAt: evidence.knownAt };
+  if (evidence !== undefined && !standsIn(evidence, now))
+    return { cause: 'notRenewed', knownAt: evidence.knownAt };
+  return ageSeconds > MAX_AGE_SECONDS ? { cause: 'cached', ageSeconds } : null;
 }
+
+/** Such evidence may hide a theft, so it does not do for a token without a record. */
+export const isNotRenewed = (warning: ServerWarning | null | undefined): boolean =>
+  warning?.cause === 'notRenewed';

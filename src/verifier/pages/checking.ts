@@ -8,7 +8,7 @@ import type { PoolOptions } from '#evidence/proof/pool.js';
 import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { CheckOptions } from '../documents/check.js';
-import type { TaaEvidence } from '../documents/combine-judges.js';
+import type { TaaEvidence } from '../documents/combine-taas.js';
 import { openFolder } from '../documents/folder.js';
 import { isGenesisName, systemFolderAround } from '../documents/names.js';
 import { trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';

@@ -15,6 +15,7 @@ import { isIndexOf, readIndex, TsaFinder, type IndexedTsa } from '#evidence/publ
 import { evidenceFileName, INDEX_NAME } from '#evidence/published/names.js';
 import { isEarlierVersion } from '#evidence/published/versions.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 import type { ServedLists } from '../documents/record.js';
 import { blobSource, bytesSource, type DocumentFile } from '../documents/source.js';
 import type { IsUnfetched } from '../documents/unfetched.js';
@@ -23,6 +24,7 @@ import {
   damaged,
   EARLIER_VERSION,
   warningAbout,
+  isNotRenewed,
   type ServerFault,
   type ServerWarning,
 } from '../fetching/faults.js';
@@ -106,11 +108,12 @@ export class FetchedFiles {
     return { of, lists, state: names.every((name) => this.#absent.has(name)) ? 'unpublished' : 'new' };
   }
 
-  readonly isUnfetched: IsUnfetched = (tokens, missingLists) =>
-    this.#failed.size > 0 &&
-    [...this.#evidenceNamesFor({ tokens, devices: [] }), ...missingLists].some((name) =>
-      this.#failed.has(name),
-    );
+  readonly isUnfetched: IsUnfetched = (tokens, missingLists, unrecorded) => {
+    if (this.#failed.size + this.#warnings.size === 0) return false;
+    const names = [...this.#evidenceNamesFor({ tokens, devices: [] }), ...missingLists];
+    if (names.some((name) => this.#failed.has(name))) return true;
+    return this.warningsFor({ tokens: unrecorded, devices: [] }).some(isNotRenewed);
+  };
 
   /** Fetches the index, and then the evidence files, as far as they are due. */
   async fetchEvidence(server: ServerVisit, wanted: Wanted, now: TaiNs): Promise<void> {
@@ -206,7 +209,7 @@ export class FetchedFiles {
 
   #takeEvidence(bytes: Uint8Array, device: string): ServerFault | null {
     const served = verifyEvidenceFile(bytes, trustOfGenesis(this.#taa.genesis), nodeVerifier);
-    if (!served.ok) return damaged(served.message);
+    if (!served.ok) return damaged(explainRefusal(served).en);
     if (served.device !== device) return damaged('it is of another TSA than the index says');
     this.#files.set(contentKey(bytes), bytes);
     const held = this.#evidence.get(device);

@@ -7,6 +7,7 @@ import { changesBetween, type Comparison } from '../../support/comparison/differ
 import { generateHistory } from '../../support/comparison/histories.js';
 import { loadProgram, type Program } from '../../support/comparison/program.js';
 import { compareMonth } from '../../support/comparison/reports.js';
+import type { MomentFinding } from '#evidence/proof/questions.js';
 
 type Change = (program: Program) => Program;
 
@@ -32,16 +33,18 @@ async function answerFieldsAfter(change: Change) {
 
 type Answers = Program['answers'];
 
-const withVerdict =
-  (change: Partial<ReturnType<Answers['library']['verdictOfMoment']>>): Change =>
-  (program) => {
-    const { library } = program.answers;
-    const verdictOfMoment: typeof library.verdictOfMoment = (judged) => ({
-      ...library.verdictOfMoment(judged),
-      ...change,
-    });
-    return { ...program, answers: { ...program.answers, library: { ...library, verdictOfMoment } } };
-  };
+const withAnswers =
+  (change: (answers: Answers) => Partial<Answers>): Change =>
+  (program) => ({ ...program, answers: { ...program.answers, ...change(program.answers) } });
+
+const withFinding = (change: (found: MomentFinding<never>) => object): Change =>
+  withAnswers(({ questions }) => {
+    const askAboutMoment: typeof questions.askAboutMoment = (...given) => {
+      const found = questions.askAboutMoment(...given);
+      return { ...found, ...change(found as MomentFinding<never>) };
+    };
+    return { questions: { ...questions, askAboutMoment } };
+  });
 
 test('the comparison finds no difference between equal programs', async (t) => {
   t.deepEqual(await answerFieldsAfter(unchanged), []);
@@ -49,19 +52,16 @@ test('the comparison finds no difference between equal programs', async (t) => {
 });
 
 test('the comparison notices another answer, and another reason', async (t) => {
+  const withVerdict = (change: object) =>
+    withFinding(({ verdict }) => ({ verdict: verdict && { ...verdict, ...change } }));
   t.deepEqual(await answerFieldsAfter(withVerdict({ answer: 'altered' })), ['answer']);
-  t.deepEqual(await answerFieldsAfter(withVerdict({ reason: { en: 'other', ja: '別' } })), ['reason']);
+  t.deepEqual(await answerFieldsAfter(withVerdict({ reasons: [{ code: 'ASK_TSA' }] })), ['reason']);
 });
 
 test('the comparison notices a change of the judgement that leaves the answer alone', async (t) => {
-  const fields = await answerFieldsAfter((program) => {
-    const { library } = program.answers;
-    const judgeMoment: typeof library.judgeMoment = (...given) => ({
-      ...library.judgeMoment(...given),
-      partners: ['d-other'],
-    });
-    return { ...program, answers: { ...program.answers, library: { ...library, judgeMoment } } };
-  });
+  const fields = await answerFieldsAfter(
+    withFinding(({ byAudits }) => ({ byAudits: byAudits && { ...byAudits, partners: ['d-other'] } })),
+  );
   t.true(fields.includes('judgement'));
   t.false(fields.includes('answer'));
 });

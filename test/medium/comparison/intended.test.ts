@@ -91,8 +91,8 @@ test('an intended difference covers no answer that it does not name, before or a
     facts: { followsLeapSecond: false },
     evidence: 'own',
     fields: ['answer'],
-    released: { answer: released, reason: '', judgement: null },
-    current: { answer: current, reason: '', judgement: null },
+    released: { answer: released, reason: '', headline: '', judgement: null },
+    current: { answer: current, reason: '', headline: '', judgement: null },
     releasedWith: () => released,
   });
   t.true(covers(change('no', 'notShown')));

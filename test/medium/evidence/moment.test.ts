@@ -10,7 +10,6 @@ import { bytesOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { isOfOneLog } from '#evidence/moment/evidence.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { decodeReceipt, encodeReceipt } from '#evidence/log/receipt.js';
 import { S } from '../../support/state-machine/cluster.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../support/evidence/audited-device.js';
@@ -18,6 +17,7 @@ import { AuditedDevice, DAY, LEASE, instant } from '../../support/evidence/audit
 const MINUTE = 60n * S;
 const FAILS = 700_000_000n;
 import { judgeFetched } from '../../support/evidence/judge-fetched.js';
+import { askAudits } from '../../support/evidence/asking.js';
 
 type Story = (tsa: AuditedDevice) => void;
 
@@ -37,7 +37,7 @@ async function ask(
   then(tsa);
   const asked = instant(first + after);
   const bracket = await bracketFromLog(tsa.log(), tsa.device, asked.at);
-  const judged = judgeMoment([bracket], asked, tsa.trust, nodeVerifier);
+  const judged = askAudits([bracket], asked, tsa.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   return { tsa, first, bracket, judged };
 }
@@ -60,7 +60,7 @@ test('two passed audits vouch for the clock between them, and the lease permits 
   t.deepEqual(almost.judged.issuing, { permitted: true, settled: false });
   const newest = await receiptFromLog(almost.tsa.log(), almost.tsa.device, 4);
   t.like(
-    judgeMoment([almost.bracket, newest], instant(almost.first + 30n * S), almost.tsa.trust, nodeVerifier),
+    askAudits([almost.bracket, newest], instant(almost.first + 30n * S), almost.tsa.trust, nodeVerifier),
     {
       issuing: { permitted: true, settled: false },
     },
@@ -80,7 +80,7 @@ test('a single receipt covers only the time of its lease', async (t) => {
   const { tsa, first } = await ask(later(MINUTE), 0n);
   const receipt = await receiptFromLog(tsa.log(), tsa.device, 2);
   const at = (after: bigint): JudgedMoment => {
-    const judged = judgeMoment([receipt], instant(first + after), tsa.trust, nodeVerifier);
+    const judged = askAudits([receipt], instant(first + after), tsa.trust, nodeVerifier);
     if (!judged.ok) throw new Error(judged.message);
     return judged;
   };
@@ -112,7 +112,7 @@ test('a voided audit between two passed audits does no harm, but a failed audit 
   t.true(failed.judged.issuing.permitted, 'until the audit failed');
   // The receipts alone tell that one failed, but not when.
   const { receipts } = decodeBracket(failed.bracket);
-  const alone = judgeMoment(receipts, instant(failed.first + 30n * S), failed.tsa.trust, nodeVerifier);
+  const alone = askAudits(receipts, instant(failed.first + 30n * S), failed.tsa.trust, nodeVerifier);
   t.like(alone, { covered: false, failure: { sequence: 3, time: null }, issuing: { permitted: false } });
 });
 
@@ -138,7 +138,7 @@ test('a stop between two passed audits is named with its reason, and the time be
   t.deepEqual(before.judged.issuing, { permitted: true, settled: false });
   t.like(before.judged.clock, { vouched: true, by: 'lease' });
   const { receipts } = decodeBracket(during.bracket);
-  const alone = judgeMoment(receipts, instant(during.first + 30n * S), during.tsa.trust, nodeVerifier);
+  const alone = askAudits(receipts, instant(during.first + 30n * S), during.tsa.trust, nodeVerifier);
   t.like(alone, { covered: false, issuing: { because: 'RESTRICTED_BETWEEN' } });
 });
 
@@ -173,7 +173,7 @@ test('the answer says when the TSA’s program restarted between two audits, and
 test('evidence that is missing, altered, from another log or padded with unrelated records is refused', async (t) => {
   const { tsa, first, bracket } = await ask(later(MINUTE), 30n * S);
   const judge = (...files: readonly Uint8Array[]) =>
-    judgeMoment(files, instant(first), tsa.trust, nodeVerifier);
+    askAudits(files, instant(first), tsa.trust, nodeVerifier);
   t.like(judge(), { ok: false, codes: ['EVIDENCE_MISSING'] });
   t.like(judge(Uint8Array.of(1, 2)), { ok: false, codes: ['RECEIPT_UNREADABLE'] });
   const held = decodeBracket(bracket);
@@ -209,7 +209,7 @@ test('the audits around a moment are found without reading most of a long log', 
   }
   const log = tsa.log();
   const bracket = await bracketFromLog(log, tsa.device, instant(asked).at);
-  t.like(judgeMoment([bracket], instant(asked), tsa.trust, nodeVerifier), {
+  t.like(askAudits([bracket], instant(asked), tsa.trust, nodeVerifier), {
     covered: true,
     clock: { by: 'bracket' },
   });
@@ -223,7 +223,7 @@ async function judged(
   alter: (bracket: Bracket) => Bracket = (bracket) => bracket,
 ): Promise<JudgedMoment> {
   const bracket = await bracketFromLog(tsa.log(), tsa.device, instant(time).at);
-  const answer = judgeMoment(
+  const answer = askAudits(
     [encodeBracket(alter(decodeBracket(bracket)))],
     instant(time),
     tsa.trust,
@@ -365,7 +365,7 @@ test('at version 6, permission begins with the certificate, not with the measure
   t.is(next.inForce?.statement.sequence, 3);
   const later = await judged(tsa, last + MINUTE);
   t.true(later.covered);
-  const alone = judgeMoment(
+  const alone = askAudits(
     [await receiptFromLog(tsa.log(), tsa.device, 3)],
     instant(third + MINUTE),
     tsa.trust,

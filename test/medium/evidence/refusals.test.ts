@@ -20,9 +20,10 @@ import { PeerRefusedError, serverRefusal } from '#evidence/peer.js';
 import { listOf } from '#evidence/validity/signed.js';
 import { assembleSigned, certificateToBeSigned, encodeName } from '#platform/pki/certificate-encoding.js';
 import { generateKey, softwareSigner, spkiOf } from '#platform/pki/signer.js';
-import { judgeMoment, readTimeStampToken, verifyReport } from '#verifier/index.js';
+import { readTimeStampToken, verifyReport } from '#verifier/index.js';
 import { fixture } from '../../support/evidence/fixtures.js';
 import { makeToken } from '../../support/evidence/token-maker.js';
+import { askAudits } from '../../support/evidence/asking.js';
 
 const golden = (name: string): Uint8Array => readFileSync(fixture(`formats/${name}`));
 const trustOf = (name: string) => trustOfGenesis(verifyGenesis(golden(name), nodeVerifier).genesis);
@@ -133,7 +134,7 @@ test('a token with a second signature is refused, because the answer would cover
 
 test('a question about a file that is no token is refused', (t) => {
   const asked = { token: bytesOf('Dear court') };
-  t.like(judgeMoment([golden('bracket.cbor')], asked, trustOf('bracket-genesis.cbor'), nodeVerifier), {
+  t.like(askAudits([golden('bracket.cbor')], asked, trustOf('bracket-genesis.cbor'), nodeVerifier), {
     ok: false,
     codes: ['TOKEN_UNREADABLE'],
   });

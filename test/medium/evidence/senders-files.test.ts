@@ -15,7 +15,7 @@ import { readRestriction } from '#evidence/moment/restriction.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
-import { encodeProofFile, judgeMoment, Verifier, verifyGenesis } from '#verifier/index.js';
+import { encodeProofFile, Verifier, verifyGenesis } from '#verifier/index.js';
 import { examine } from '#verifier/pages/outcome.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { directoryFor } from '../../support/directory-for.js';
@@ -24,6 +24,7 @@ import { optIn, publishedEvidence } from '../../support/evidence/coverage.js';
 import { LongLog } from '../../support/evidence/long-log.js';
 import { release, stop } from '../../support/evidence/stories/token-stories.js';
 import { taactl } from '../../support/taactl/run.js';
+import { askAudits } from '../../support/evidence/asking.js';
 
 type Files = readonly Uint8Array[];
 
@@ -108,6 +109,8 @@ class Dispute {
     const token = readFileSync(this.at('good.tsr'));
     const now = new Date(Date.now());
     const { answer = '' } = await this.check(this.node.genesis);
+    // Asked about a token alone, the audits of another TSA explain why they show nothing.
+    const ofAudits = answer === 'noEvidence' ? 'notShown' : answer;
     const verify = [
       'cert',
       'verify',
@@ -117,18 +120,22 @@ class Dispute {
       '-o',
       'json',
     ];
-    this.#t.is((await taactl([...verify, ...this.node.genesis])).json()['answer'], answer, 'cert verify');
+    this.#t.is((await taactl([...verify, ...this.node.genesis])).json()['answer'], ofAudits, 'cert verify');
     const verifier = new Verifier({ genesis, fingerprint: hexOf(verifyGenesis(genesis, nodeVerifier).hash) });
     const sent = { name: 'good.txt', bytes: Buffer.from('good'), token, proof };
     this.#t.is<string, string>((await verifier.checkDocument(sent, now)).answer, answer, 'the entry');
-    this.#t.like(judgeMoment(files, { token }, trust, nodeVerifier, [], now), { answer }, 'judgeMoment');
+    this.#t.like(
+      askAudits(files, { token }, trust, nodeVerifier, [], now),
+      { answer: ofAudits },
+      'the console',
+    );
     const onPage = examine({
       builtIn: { genesis },
       files: [proof, token].map(recogniseOnPage),
       at: '',
       published: '',
     });
-    this.#t.like(onPage, { judged: { answer } }, 'the page');
+    this.#t.like(onPage, { judged: { answer: ofAudits } }, 'the page');
     return answer;
   }
 
@@ -240,7 +247,7 @@ for (const [story, happen] of Object.entries(otherDevices))
       await dispute.serve();
       const sent = await dispute.fetch(other);
 
-      t.is(await dispute.offline(sent), 'notShown');
+      t.is(await dispute.offline(sent), 'noEvidence');
       t.deepEqual(await dispute.besideTaa(sent), ['yes', 'yes']);
       t.is(await dispute.offline([...sent, ...(await dispute.fetch(tsa))]), 'yes');
     },
@@ -364,7 +371,7 @@ test.serial(
 
     const checked = await taactl(['check', dispute.at('good.txt'), '-o', 'json', ...dispute.node.genesis]);
     const { rows } = checked.json() as { rows: { answer: string }[] };
-    t.deepEqual(rows.map(({ answer }) => answer).sort(), ['notShown', 'yes']);
+    t.deepEqual(rows.map(({ answer }) => answer).sort(), ['noEvidence', 'yes']);
     t.is(checked.code, 0);
   },
 );

@@ -13,7 +13,6 @@ import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import {
   isTokenOf,
   readTimeStampToken,
@@ -25,6 +24,7 @@ import { S } from '../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../support/evidence/audited-device.js';
 import { fixture } from '../../support/evidence/fixtures.js';
 import { inBer, makeToken, unitCertificate } from '../../support/evidence/token-maker.js';
+import { askAudits } from '../../support/evidence/asking.js';
 
 const file = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(`tokens/${name}`)));
 const token = (bytes: Uint8Array): TimeStampToken => {
@@ -90,7 +90,7 @@ test('the golden bracket answers for the golden token, under its genesis', (t) =
   const bracket = new Uint8Array(readFileSync(fixture('formats/bracket.cbor')));
   const { genesis } = verifyGenesis(readFileSync(fixture('formats/bracket-genesis.cbor')), nodeVerifier);
   t.deepEqual(encodeBracket(decodeBracket(bracket)), bracket);
-  t.like(judgeMoment([bracket], { token: file('rsa.tsr') }, trustOfGenesis(genesis), nodeVerifier), {
+  t.like(askAudits([bracket], { token: file('rsa.tsr') }, trustOfGenesis(genesis), nodeVerifier), {
     covered: true,
     clock: { by: 'bracket', sameSession: true },
     issuing: { settled: true },
@@ -109,7 +109,7 @@ test('a token is covered only by evidence of the device whose unit signed it', a
     tsa.audit();
     const bracket = await bracketFromLog(tsa.log(), tsa.device, token(response).made);
     const judge = (files: readonly Uint8Array[]) =>
-      judgeMoment(files, { token: response }, tsa.trust, nodeVerifier);
+      askAudits(files, { token: response }, tsa.trust, nodeVerifier);
     return { whole: judge([bracket]), receipts: judge(decodeBracket(bracket).receipts) };
   };
   const own = await judged(['ec', 'rsa']);
@@ -142,21 +142,21 @@ async function around(units: readonly string[], taiMinusUtc = 37, more: readonly
 
 test('a leap second of later years is read from the audits, which know it', async (t) => {
   const { tsa, response, made, bracket } = await around(['rsa'], 38);
-  const judged = judgeMoment([bracket], { token: response }, tsa.trust, nodeVerifier);
+  const judged = askAudits([bracket], { token: response }, tsa.trust, nodeVerifier);
   t.like(judged, { covered: true, moment: { earliest: made.earliest + S, latest: made.latest + S } });
-  t.like(judgeMoment([bracket], { atUtc: made }, tsa.trust, nodeVerifier), {
+  t.like(askAudits([bracket], { atUtc: made }, tsa.trust, nodeVerifier), {
     moment: { earliest: made.earliest + S },
   });
-  t.like(judgeMoment([bracket], { at: made }, tsa.trust, nodeVerifier), { moment: made });
+  t.like(askAudits([bracket], { at: made }, tsa.trust, nodeVerifier), { moment: made });
 });
 
 test('the units are sought in each bracket that is given, and without an audit before the token nobody says there are none', async (t) => {
   const { tsa, response, made, bracket } = await around(['rsa']);
   const files = [encodeBracket({ ...decodeBracket(bracket), units: null }), bracket];
-  t.like(judgeMoment(files, { token: response }, tsa.trust, nodeVerifier), { signer: { registered: true } });
+  t.like(askAudits(files, { token: response }, tsa.trust, nodeVerifier), { signer: { registered: true } });
   const later = await bracketFromLog(tsa.log(), tsa.device, made);
   const [, next = new Uint8Array(0)] = decodeBracket(later).receipts;
-  t.like(judgeMoment([next], { token: response }, tsa.trust, nodeVerifier), {
+  t.like(askAudits([next], { token: response }, tsa.trust, nodeVerifier), {
     clock: { because: 'NO_AUDIT_BEFORE' },
     signer: { because: 'NO_AUDIT_BEFORE' },
   });
@@ -165,7 +165,7 @@ test('the units are sought in each bracket that is given, and without an audit b
 test('a registered unit whose key is not judged is not called another signer, nor is a wrong signature', async (t) => {
   const key = generateKeyPairSync('ec', { namedCurve: 'brainpoolP256r1' }).privateKey;
   const { tsa, response, bracket } = await around(['rsa'], 37, [unitCertificate(key)]);
-  const signerOf = (bytes: Uint8Array) => judgeMoment([bracket], { token: bytes }, tsa.trust, nodeVerifier);
+  const signerOf = (bytes: Uint8Array) => askAudits([bracket], { token: bytes }, tsa.trust, nodeVerifier);
   t.like(signerOf(makeToken(key, { withoutCertificate: true })), {
     covered: false,
     signer: { because: 'ALGORITHM_NOT_JUDGED', algorithm: 'brainpoolP256r1' },

@@ -7,6 +7,7 @@ import { posixLabel } from '#base/calendar.js';
 import { HOUR, NS_PER_S, taiNs } from '#base/time/types.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { KeptEvidenceCheck } from '../../support/answers/kept-evidence/check.js';
+import type * as PoolModule from '#evidence/proof/pool.js';
 import { LAST_RELEASE, releasedProgram } from '../../support/cluster/builds/released-program.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { anchor, first, hourlyFileOf, proofOf, second } from '../../support/evidence/anchoring.js';
@@ -23,6 +24,8 @@ import {
 } from '../../support/evidence/stories/one-history-stories.js';
 import { RecordingScene } from '../../support/evidence/stories/recording-stories.js';
 import { hasPython, SecondVerifier, withoutPython } from '../../support/evidence/second-verifier.js';
+import { askPool } from '../../support/evidence/asking.js';
+import { importFrom } from '../../support/cluster/builds/other-builds.js';
 
 const withPython = hasPython ? test.serial : test.serial.skip;
 const TIMEOUT_MS = 900_000;
@@ -53,7 +56,7 @@ withPython(
     const ask = pythonFor(t);
     for (const [title, [answer, , fork]] of Object.entries(forkStories)) {
       const { scene, proof, later } = await forked(fork);
-      const contradiction = poolOf(scene, [proof, later]).judge(scene.read)?.contradiction?.doubt;
+      const contradiction = askPool(poolOf(scene, [proof, later]), scene.read)?.contradiction?.doubt;
       t.like(await ask(scene, proof, '--with', later), { answer, contradiction }, title);
     }
   },
@@ -86,7 +89,7 @@ withPython(`the Python verifier finds the same outside dates${withoutPython}`, a
     const scene = new RecordingScene(11);
     await tell(scene);
     const proof = await proofOf(scene);
-    const date = poolOf(scene, [proof], { outsideDateRoots: [first.root] }).judge(scene.read)?.outsideDate;
+    const date = askPool(poolOf(scene, [proof], { outsideDateRoots: [first.root] }), scene.read)?.outsideDate;
     const outsideDate = date && posixLabel(date.time);
     t.like(
       await ask(scene, proof, '--tsa-roots', first.root, '--outside-date'),
@@ -113,7 +116,8 @@ test.serial(
   'the verifier of the last release gives unchanged answers for anchored files and gap proofs, also after changes of the members',
   async (t) => {
     t.timeout(TIMEOUT_MS);
-    const { verify } = await releasedProgram(LAST_RELEASE);
+    const { verify, directory } = await releasedProgram(LAST_RELEASE);
+    const released = await importFrom<typeof PoolModule>(directory, 'src/evidence/proof/pool.js');
     for (const [before, after] of [[], [null, addMember], [addMember, removeMember]])
       for (const story of ['recorded', 'unrecorded'] as const) {
         const scene = new RecordingScene(11)[story]();
@@ -126,13 +130,18 @@ test.serial(
           const trust = verify.trustOfGenesis(
             verify.verifyGenesis(tsa.genesisFile, verify.nodeVerifier).genesis,
           );
-          const pool = new verify.EvidencePool(trust, verify.nodeVerifier, taiNs(tsa.cluster.now));
+          const pool = new released.PooledEvidence(trust, verify.nodeVerifier, taiNs(tsa.cluster.now));
           for (const file of files) t.like(pool.add(file), { ok: true });
-          return pool.judge(token);
+          return askPool(pool, token);
         };
         const plain = verdictOf(encodeProofFile([{ token, files: (await scene.fetch()).files }]));
         const saved = encodeProofFile([
-          { token, files: poolOf(scene, [await proofOf(scene)]).partsFor(token) },
+          {
+            token,
+            files: poolOf(scene, [await proofOf(scene)])
+              .answerToken(token, [])
+              .parts(),
+          },
         ]);
         const hourly = await hourlyFileOf(scene);
         t.is(plain?.answer, story === 'recorded' ? 'yes' : 'notShown');
@@ -142,7 +151,9 @@ test.serial(
         const { proofs } = await gapProofsOf(tsa, null);
         t.deepEqual(verdictOf(...proofs), plain);
         for (const files of [[saved], [evidence, hourly], proofs])
-          t.like(poolOf(scene, files, { outsideDateRoots: [second.root] }).judge(token), { answer: 'yes' });
+          t.like(askPool(poolOf(scene, files, { outsideDateRoots: [second.root] }), token), {
+            answer: 'yes',
+          });
       }
   },
 );

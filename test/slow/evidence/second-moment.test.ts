@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { anchorsFileFromLog } from '#operations/auditor/evidence/anchors.js';
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
-import { withDoubt } from '#operations/auditor/evidence/source.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { taiNs } from '#base/time/types.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
@@ -13,7 +12,8 @@ import { nodeVerifier } from '#base/crypto.js';
 import { posixLabel } from '#base/calendar.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { isDoubtsFile } from '#evidence/moment/files.js';
-import { encodeProofFile, judgeAnchors, judgeMoment, readAnchorsFile } from '#verifier/index.js';
+import { encodeProofFile, readAnchorsFile } from '#verifier/index.js';
+import { judgeAnchors } from '#evidence/moment/anchors.js';
 import { anchor, outsideUnit } from '../../support/archive/eventful-log.js';
 import { S } from '../../support/state-machine/cluster.js';
 import { needs } from '../../support/needs.js';
@@ -49,6 +49,8 @@ import {
 import { leapSecondStories } from '../../support/evidence/stories/leap-second-stories.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { close } from '../../support/evidence/closing.js';
+import { withDoubt } from '../../support/evidence/with-doubt.js';
+import { askAudits } from '../../support/evidence/asking.js';
 
 /** The first verifier is asked without a present time, and at time 0 no evidence is old. */
 const NOTHING_AGES = ['--now', '0'];
@@ -372,7 +374,7 @@ for (const [title, [after, error, timings]] of Object.entries(anchorStories)) {
     }
     const files = await story.evidence();
     const anchors = (await anchorsFileFromLog(tsa.log(), files[0], [outsideUnit.root])) ?? new Uint8Array(0);
-    const judged = judgeMoment(files, instant(moment), tsa.trust, nodeVerifier);
+    const judged = askAudits(files, instant(moment), tsa.trust, nodeVerifier);
     if (!judged.ok) throw new Error(judged.message);
     const { audits } = judgeAnchors(judged, readAnchorsFile(anchors) ?? [], [outsideUnit.root]);
     t.deepEqual(
@@ -434,7 +436,7 @@ async function compareVerifiers(
   const files = [file('genesis', tsa.genesisFile), file('bracket', bracket), ...beside];
   const { out } = await python.run('verify_moment', ...files, ...NOTHING_AGES, ...moments.map(String));
   const own = moments.map((moment) => {
-    const judged = judgeMoment([bracket, doubts], instant(moment), tsa.trust, nodeVerifier);
+    const judged = askAudits([bracket, doubts], instant(moment), tsa.trust, nodeVerifier);
     if (!judged.ok) throw new Error(judged.message);
     const { clock, issuing, answer } = judged;
     const settled = issuing.permitted && issuing.settled;

@@ -3,7 +3,6 @@
 import test from 'ava';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { reportClockFault, thefts, unitKey } from '../../support/evidence/stories/answer-stories.js';
@@ -14,6 +13,7 @@ import { Scene, UNIT } from '../../support/evidence/stories/token-stories.js';
 import { at, MonthLog } from '../../support/reporting/reports/month-log.js';
 import { namesIn, pagesOf } from '../../support/reporting/reports/pages.js';
 import { keyOf, S } from '../../support/state-machine/cluster.js';
+import { askAudits } from '../../support/evidence/asking.js';
 
 const recordingKey = generateKey('ecdsa-p256');
 const RECORDING = { certificate: { serial: 9 } };
@@ -117,7 +117,7 @@ async function daysInDoubt(scene: Scene, stamps: readonly Stamp[]): Promise<read
   for (const { day, token } of stamps) {
     if (days.has(day)) continue;
     scene.token = token;
-    const judged = judgeMoment((await scene.fetch()).files, { token }, scene.tsa.trust, nodeVerifier);
+    const judged = askAudits((await scene.fetch()).files, { token }, scene.tsa.trust, nodeVerifier);
     if (!judged.ok) throw new Error(judged.message);
     if (judged.answer === 'inDoubt') days.add(day);
   }

@@ -7,9 +7,9 @@ import { deriveCoverage } from '#reporting/reports/coverage/derive.js';
 import { dueAt } from '#evidence/coverage/statement.js';
 import { isCovered } from '#evidence/answer/answer.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
-import type { JudgedMoment, TokenVerdict } from '#verifier/index.js';
-import { EvidencePool } from '#verifier/entry/judges.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { S } from '../simulation/units.js';
 import { describeSeed, USUAL_PAUSE, type Traits } from './description.js';
 import { fetchFiles, isFinalYes, judge, summarise } from './evidence.js';
@@ -19,6 +19,7 @@ import { clearCaches } from './memoise.js';
 import { verifier } from './signatures.js';
 import { formatInstant, type Story } from './timeline.js';
 import { World } from './world.js';
+import { askPool, type Worded } from '../evidence/asking.js';
 
 const LEAST_SHARE = 0.99;
 /** With the pause of the history, this makes less than four days. */
@@ -62,7 +63,7 @@ export class CoverageComparison {
       const bracket = judge(world.cluster, files, bytes);
       const lists = files.filter((file) => kindOfEvidence(file) === 'lists');
       const token = readTimeStampToken(bytes);
-      const verdict = token && pool.judge(token, bytes, lists);
+      const verdict = token && askPool(pool, token, lists);
       const answer = verdict?.answer ?? 'noEvidence';
       const isSame = bracket.ok && bracket.answer === answer && !omitsDisproof(verdict, bracket);
       const line = `seed ${seed}: the token made at ${formatInstant(madeAt)} gets ${answer}, and from its bracket ${summarise(bracket)}`;
@@ -76,7 +77,7 @@ export class CoverageComparison {
   }
 }
 
-const omitsDisproof = (verdict: TokenVerdict | null, { disprovedAccuracy }: JudgedMoment): boolean =>
+const omitsDisproof = (verdict: Worded | null, { disprovedAccuracy }: JudgedMoment): boolean =>
   (disprovedAccuracy?.stated ?? 0n) > 0n && verdict?.reason.en.includes('the stated accuracy is') !== true;
 
 export async function runUntilCovered(world: World): Promise<LogCopy> {
@@ -116,9 +117,9 @@ async function judgesOf({ devices, time, cluster }: World, log: LogCopy) {
   const assemble = await evidenceAssembler(log, (device) => doubtsFileFromLog(log, device));
   return Promise.all(
     devices.map(async (device) => {
-      const pool = new EvidencePool(cluster.trust, verifier, time.tai());
+      const pool = new PooledEvidence(cluster.trust, verifier, time.tai());
       const added = pool.add((await assemble(device)).file);
-      if (!added.ok) throw new Error(added.message);
+      if (!added.ok) throw new Error(added.reason.code);
       return { device, pool };
     }),
   );

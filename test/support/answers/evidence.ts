@@ -9,7 +9,6 @@ import { clockAnswer, issuingAnswer, signerAnswer } from '#evidence/answer/answe
 import { describeMoment } from '#evidence/messages/answers.js';
 import { decodeBracket, encodeBracket, type LogExcerpt } from '#evidence/moment/bracket.js';
 import { readMomentQuery, type JudgedMoment, type MomentRefusal } from '#evidence/moment/index.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { decodeSupplement, encodeSupplement } from '#evidence/moment/supplement.js';
 import { isDoubtsFile, openMomentFile } from '#evidence/moment/files.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
@@ -20,6 +19,7 @@ import { verifier } from './signatures.js';
 import type { Cluster } from './cluster.js';
 import type { LogCopy } from './log-copy.js';
 import type { Prohibition } from './oracle/prohibitions.js';
+import { askAudits } from '../evidence/asking.js';
 
 export type Files = readonly Uint8Array[];
 export type Judgement = JudgedMoment | MomentRefusal;
@@ -57,7 +57,7 @@ export async function fetchFilesNear(
 }
 
 export const judge = ({ trust }: Cluster, files: Files, token: Uint8Array): Judgement =>
-  judgeMoment(files, { token }, trust, verifier);
+  askAudits(files, { token }, trust, verifier);
 
 /** As a program that has itself made `fetched` from the log, and may have been sent further files. */
 export const judgeFromLog = (

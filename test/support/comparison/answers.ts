@@ -101,52 +101,36 @@ export async function choicesOfEvidence(
   };
 }
 
+/** Asks the examination, as `taactl cert verify` does. */
 export function judge(
-  program: Program,
+  { answers, crypto }: Program,
   question: Question,
   files: Files,
   choice: string = 'own',
 ): AnswerResult {
-  const judgement = (choice === 'from the log' ? judgeFromLog : judgeFiles)(program, question, files);
-  if (judgement === null) return { answer: 'noEvidence', reason: '', judgement };
-  const { answer, reason } = program.answers.library.verdictOfMoment(judgement);
-  return { answer, reason: reason.en, judgement: withoutExplanation(judgement) };
+  const token = readToken(question);
+  const isFromLog = choice === 'from the log';
+  const present =
+    choice === 'old proof file' ? taiNs(token.made.latest + AGE_OF_PROOF) : answers.present.JUST_FETCHED;
+  const { verdict, byAudits } = answers.questions.askAboutMoment(
+    answers.pools.TaaPools.ofTrust(question.trust, crypto.nodeVerifier, present),
+    isFromLog ? [] : files.map((bytes) => ({ bytes })),
+    { ...answers.moment.queryOfToken(token), ...(isFromLog && { fromLog: { files } }) },
+  );
+  return {
+    answer: verdict?.answer ?? 'noEvidence',
+    reason: answers.render.asClauses(verdict?.reasons ?? [], 'auditor').en,
+    headline: byAudits?.ok === true ? answers.words.describeMoment(byAudits).title.en : '',
+    judgement: withoutExplanation(byAudits),
+  };
 }
 
 /** The explanation only feeds the details for people, which kept screens test. */
-function withoutExplanation(judgement: NonNullable<AnswerResult['judgement']>): AnswerResult['judgement'] {
-  if (!judgement.ok) return judgement;
+function withoutExplanation(judgement: AnswerResult['judgement']): AnswerResult['judgement'] {
+  if (judgement?.ok !== true) return judgement;
   const verdict = { ...judgement };
   delete verdict.explanation;
   return verdict;
-}
-
-/** Early releases lack `momentJudge`. */
-function judgeFromLog(program: Program, question: Question, files: Files): AnswerResult['judgement'] {
-  const { moment } = program.answers;
-  if (files.length === 0 || !Object.hasOwn(moment, 'momentJudge'))
-    return judgeFiles(program, question, files);
-  const read = moment.readMomentQuery({ token: question.token });
-  return 'ok' in read
-    ? read
-    : moment.momentJudge(question.trust, program.crypto.nodeVerifier)(files, { ...read, fromLog: { files } });
-}
-
-function judgeFiles(
-  { answers, crypto }: Program,
-  question: Question,
-  files: Files,
-): AnswerResult['judgement'] {
-  const { token, trust } = question;
-  const [first] = files;
-  if (first === undefined) return null;
-  if (kindOfEvidence(first) !== 'proof')
-    return answers.library.judgeMoment(files, { token }, trust, crypto.nodeVerifier);
-  const now = taiNs(readToken(question).made.latest + AGE_OF_PROOF);
-  const pool = new answers.library.EvidencePool(trust, crypto.nodeVerifier, now);
-  const added = pool.add(first);
-  if (!added.ok) throw new Error(added.message);
-  return pool.judgeMoment(token);
 }
 
 function readToken({ token }: Question): TimeStampToken {

@@ -1,16 +1,18 @@
 /** What two programs say about the same history, and where they differ. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { TokenVerdict } from '#evidence/messages/token-verdict.js';
 import type { JudgedMoment, MomentRefusal } from '#evidence/moment/index.js';
 import type { Colour } from '#reporting/compliance/core/finding.js';
 import type { Finding } from '#reporting/reports/rendering/result/finding.js';
+import type { Answer } from '#evidence/answer/answer.js';
 import type { MonthFacts } from './months.js';
 
 export interface AnswerResult {
-  readonly answer: TokenVerdict['answer'] | 'noEvidence';
+  readonly answer: Answer | 'noEvidence';
   /** In English. */
   readonly reason: string;
+  /** The first line that an auditor reads, in English. */
+  readonly headline: string;
   readonly judgement: JudgedMoment | MomentRefusal | null;
 }
 

@@ -1,17 +1,12 @@
 /** `npm run compare`: lists the verdicts in which the working tree differs from a release. Exit status 1 means an unintended difference. */
 
-import {
-  ALL_RELEASES,
-  buildRelease,
-  LAST_RELEASE,
-  RELEASE_0_11,
-} from '../cluster/builds/released-program.js';
+import { buildRelease, LAST_RELEASE } from '../cluster/builds/released-program.js';
 import { CommandLine } from '../command-line.js';
 import { compareAnswers } from './answers.js';
 import { compareTables } from './compliance.js';
 import { changesBetween, type Comparison, type Difference } from './difference.js';
 import { generateHistory } from './histories.js';
-import { intendedDifferences } from './intended.js';
+import { intendedDifferences as intended } from './intended.js';
 import { eventKinds, setUps } from './months.js';
 import { loadProgram } from './program.js';
 import { compareMonth } from './reports.js';
@@ -22,8 +17,6 @@ import { questionsOfWorld } from './worlds.js';
 
 const KINDS = ['histories', 'worlds', 'months', 'stories', 'tables'] as const;
 const SEARCHED_SEEDS = 5_000;
-/** Earlier releases lack some of the modules that are compared. */
-const COMPARABLE = ALL_RELEASES.slice(ALL_RELEASES.indexOf(RELEASE_0_11));
 
 const line = new CommandLine(
   [
@@ -35,7 +28,6 @@ const line = new CommandLine(
     '  --stories    the answers about a token in fixed stories',
     '  --tables     the colours of the compliance table in fixed stories',
     '  --from       the first seed of each kind; the default is 1',
-    `  --release    ${COMPARABLE.join(' or ')}; the default is the last release`,
     '  --find       a seed for the sample: a history that meets this rule, or a month with this set-up or event',
     'Without any of the first five options, the command compares a sample of each kind.',
   ].join('\n'),
@@ -49,15 +41,10 @@ const { values } = line.read({
     tables: { type: 'boolean' },
     find: { type: 'string' },
     from: { type: 'string', default: '1' },
-    release: { type: 'string', default: LAST_RELEASE },
   },
 });
 const isSample = !KINDS.some((kind) => kind in values);
 const from = line.wholeNumber('from', values.from);
-const release =
-  COMPARABLE.find((commit) => commit === values.release) ??
-  line.refuse(`--release ${values.release} is not one of the releases that can be compared`);
-const intended = release === LAST_RELEASE ? intendedDifferences : [];
 
 function seedsOf(kind: keyof typeof SAMPLE): readonly number[] {
   if (!isSample) return seedsFrom(from, line.wholeNumber(kind, values[kind] ?? '0'));
@@ -76,10 +63,9 @@ if (values.find !== undefined) {
 }
 
 const programs = {
-  released: await loadProgram(buildRelease(release)),
+  released: await loadProgram(buildRelease(LAST_RELEASE)),
   current: await loadProgram(process.cwd()),
 };
-const releaseOption = release === LAST_RELEASE ? '' : ` --release ${release}`;
 const intendedCounts = new Map(intended.map(({ changelog }) => [changelog, 0]));
 let unintended = 0;
 
@@ -92,7 +78,7 @@ function print(difference: Difference): void {
     return;
   }
   unintended += 1;
-  console.log(`DIFFERENT ${subject}: npm run compare -- ${replay}${releaseOption}`);
+  console.log(`DIFFERENT ${subject}: npm run compare -- ${replay}`);
   console.log(`  story: ${story}`);
   if (subject === 'answer') console.log(`  evidence: ${difference.evidence}`);
   if (subject === 'row') console.log(`  row: ${difference.row}`);
@@ -111,7 +97,7 @@ async function compareAll(
   for (const seed of seedsOfKind) {
     const replay = kind in seeds ? `--${kind} 1 --from ${seed}` : `--${kind}`;
     const { verdicts, differences } = await compare(seed, replay).catch((cause: unknown) => {
-      throw new Error(`the comparison failed: npm run compare -- ${replay}${releaseOption}`, { cause });
+      throw new Error(`the comparison failed: npm run compare -- ${replay}`, { cause });
     });
     for (const verdict of verdicts) seen.set(verdict, (seen.get(verdict) ?? 0) + 1);
     for (const difference of differences) print(difference);
@@ -135,7 +121,7 @@ await compareAll('stories', onceFor('stories'), (_, replay) =>
 );
 await compareAll('tables', onceFor('tables'), (_, replay) => compareTables(programs, replay));
 
-console.log(`Verdicts of the working tree that were compared with ${release}:`);
+console.log(`Verdicts of the working tree that were compared with ${LAST_RELEASE}:`);
 for (const total of totals) console.log(`  ${total}`);
 for (const [changelog, count] of intendedCounts) console.log(`${count} intended: ${changelog}`);
 console.log(`${unintended} not intended`);

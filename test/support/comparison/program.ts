@@ -1,6 +1,5 @@
 /** The modules that decide verdicts, loaded from one built checkout: the working tree, or a release. */
 
-import { existsSync } from 'node:fs';
 import type * as CryptoModule from '#base/crypto.js';
 import type * as BracketModule from '#operations/auditor/evidence/bracket.js';
 import type * as SourceModule from '#operations/auditor/evidence/source.js';
@@ -20,15 +19,15 @@ import type * as PhrasesModule from '#reporting/reports/rendering/result/phrases
 import type * as ScanModule from '#reporting/reports/scan.js';
 import type * as MomentModule from '#evidence/moment/index.js';
 import type * as ProofModule from '#evidence/proof/file.js';
-import type * as LibraryModule from '#verifier/index.js';
-import { builtPathIn, importFrom } from '../cluster/builds/other-builds.js';
-
-/** Release 0.11.0 lacks this module, because its reports had no remarks. */
-const FINDINGS = 'reporting/reports/rendering/result/findings';
+import type * as PresentModule from '#evidence/age/present.js';
+import type * as AnswersModule from '#evidence/messages/answers.js';
+import type * as RenderModule from '#evidence/messages/render.js';
+import type * as QuestionsModule from '#evidence/proof/questions.js';
+import type * as PoolsModule from '#evidence/proof/taa-pools.js';
+import { importFrom } from '../cluster/builds/other-builds.js';
 
 export async function loadProgram(checkout: string) {
   const load = <Module>(path: string): Promise<Module> => importFrom<Module>(checkout, `src/${path}.js`);
-  const hasFindings = existsSync(builtPathIn(checkout, `src/${FINDINGS}.js`));
   return {
     crypto: await load<typeof CryptoModule>('base/crypto'),
     errors: await load<typeof RpcErrorModule>('platform/wire/rpc-error'),
@@ -36,7 +35,11 @@ export async function loadProgram(checkout: string) {
       bracket: await load<typeof BracketModule>('operations/auditor/evidence/bracket'),
       source: await load<typeof SourceModule>('operations/auditor/evidence/source'),
       moment: await load<typeof MomentModule>('evidence/moment/index'),
-      library: await load<typeof LibraryModule>('verifier/index'),
+      present: await load<typeof PresentModule>('evidence/age/present'),
+      pools: await load<typeof PoolsModule>('evidence/proof/taa-pools'),
+      questions: await load<typeof QuestionsModule>('evidence/proof/questions'),
+      render: await load<typeof RenderModule>('evidence/messages/render'),
+      words: await load<typeof AnswersModule>('evidence/messages/answers'),
       proof: await load<typeof ProofModule>('evidence/proof/file'),
     },
     reports: {
@@ -48,7 +51,7 @@ export async function loadProgram(checkout: string) {
       messages: await load<typeof MessagesModule>('reporting/reports/rendering/result/messages'),
       context: await load<typeof ContextModule>('reporting/reports/rendering/context'),
       phrases: await load<typeof PhrasesModule>('reporting/reports/rendering/result/phrases'),
-      findings: hasFindings ? await load<typeof FindingsModule>(FINDINGS) : null,
+      findings: await load<typeof FindingsModule>('reporting/reports/rendering/result/findings'),
     },
     compliance: {
       facts: await load<typeof FactsModule>('reporting/compliance/core/cluster-facts'),

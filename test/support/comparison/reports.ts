@@ -12,10 +12,7 @@ import { pagesOf } from '../reporting/reports/pages.js';
 export async function compareMonth(programs: Programs, seed: number, replay: string): Promise<Comparison> {
   const { log, facts } = generateMonth(seed);
   const current = await readReport(programs.current, log.cluster.leaves);
-  const ofRelease = await readReport(programs.released, log.cluster.leaves);
-  // A release without weights cannot differ in them.
-  const { weights, weightsWithoutLog } = programs.released.reports.findings === null ? current : ofRelease;
-  const released = { ...ofRelease, weights, weightsWithoutLog };
+  const released = await readReport(programs.released, log.cluster.leaves);
   const fields = differingFields(released, current);
   const story = facts.story.join('; ');
   return {
@@ -38,7 +35,7 @@ async function readReport({ reports }: Program, leaves: readonly Uint8Array[]): 
   const render = (shown: ReportNames) => pagesOf(report, shown, 'en', reports.page.reportPage);
   const weigh = (known: ReportNames) => {
     const shown = reports.context.renderContext(report, known, 'en');
-    const findings = reports.findings?.findingsOf(shown, new reports.phrases.Phrases(shown)) ?? [];
+    const findings = reports.findings.findingsOf(shown, new reports.phrases.Phrases(shown));
     return findings.map(({ weight }) => weight);
   };
   const withoutLog = { ...names, background: undefined };

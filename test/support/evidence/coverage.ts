@@ -64,7 +64,7 @@ export async function gapProofsOf(tsa: AuditedDevice, evidenceFile: Uint8Array |
     genesisFile,
   };
   const evidence = evidenceFile && verifyEvidenceFile(evidenceFile, tsa.trust, nodeVerifier);
-  if (evidence?.ok === false) throw new Error(evidence.message);
+  if (evidence?.ok === false) throw new Error(evidence.reason.code);
   const source = directorySource(log, { device, identity: device });
   const proofs = [] as Uint8Array[];
   const counts = await makeGapProofs(

@@ -40,6 +40,7 @@ const values = {
   contradiction: { doubt: 7 },
   algorithm: 'SHA-1',
   file: 'b.pdf',
+  fingerprint: 'ab12',
   stampFile: 'a.tsr',
   lineEnd: 'LF',
   container: 'email',

@@ -20,16 +20,12 @@ import {
 } from '#evidence/time-stamp-token.js';
 import { decodeUnits } from '#evidence/moment/units.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
-import {
-  EvidencePool,
-  nodeVerifier,
-  trustOfGenesis,
-  verifyGenesis,
-  type TimeStampToken,
-} from '#verifier/index.js';
+import { nodeVerifier, trustOfGenesis, verifyGenesis, type TimeStampToken } from '#verifier/index.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { fixture } from '../evidence/fixtures.js';
 import { inBer } from '../evidence/token-maker.js';
 import { must, type FuzzTarget } from './target.js';
+import { askPool } from '../evidence/asking.js';
 
 const file = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));
 
@@ -131,9 +127,9 @@ const proofs: FuzzTarget = {
   name: 'proof',
   corpus: ['token.proof', 'hour.tokens', 'tsa.evidence'].map((name) => file(`formats/proof/${name}`)),
   run: (input) => {
-    const pool = new EvidencePool(proofTrust, proofVerifier, recordedToken.time);
+    const pool = new PooledEvidence(proofTrust, proofVerifier, recordedToken.time);
     if (!pool.add(input).ok) return 'refused';
-    must(pool.judge(recordedToken)?.answer !== 'no', 'damage gives no No');
+    must(askPool(pool, recordedToken)?.answer !== 'no', 'damage gives no No');
     return 'whole';
   },
 };

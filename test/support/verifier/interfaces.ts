@@ -8,7 +8,7 @@ import type { TaiNs } from '#base/time/types.js';
 import { summariseCertificate } from '#evidence/answer/certificate.js';
 import { chooseNextStep } from '#evidence/answer/next-step.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
-import { bytesSource, Verifier } from '#verifier/index.js';
+import { Verifier } from '#verifier/index.js';
 import { bannerOfDocuments } from '#verifier/pages/banner/documents.js';
 import { checkOnPage } from '#verifier/pages/checking.js';
 import {
@@ -21,6 +21,7 @@ import type { Headline } from '#verifier/documents/output/report/markup.js';
 import { examine } from '#verifier/pages/outcome.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { withFiles } from '#verifier/pages/same-names.js';
+import { bytesSource } from '#verifier/documents/source.js';
 import { taactl } from '../taactl/run.js';
 import { onDate } from '../today.js';
 import { zipOf } from './documents/zip.js';

@@ -27,7 +27,7 @@ import type { Doubt } from '#evidence/doubts/doubt.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
 import type { Genesis } from '#evidence/genesis.js';
 import { readMomentQuery, type Asked, type FromLog, type JudgedMoment } from '#evidence/moment/index.js';
-import { judgeFetchedMoment } from '#evidence/proof/judges.js';
+import { judgeFetchedMoment } from '#evidence/proof/fetched-moment.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { closingJson } from '#operations/operator/closing-text.js';
 import { overallResult } from '#verifier/documents/rows.js';

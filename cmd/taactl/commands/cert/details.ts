@@ -2,7 +2,14 @@
 
 import { leapTableOf } from '#evidence/answer/leap-seconds.js';
 import type { Refusal } from '#evidence/reasons/reason.js';
-import { bilingual, instant, laboratoryCaveat, untranslated, type Line } from '#evidence/messages/text.js';
+import {
+  bilingual,
+  instant,
+  laboratoryCaveat,
+  untranslated,
+  type Line,
+  type Bilingual,
+} from '#evidence/messages/text.js';
 import type { VerifiedBundle } from '#evidence/certificate/bundle.js';
 import { recoveryLine, sourceName } from '#evidence/messages/certificate.js';
 import { midpoint } from '#evidence/certificate/statement.js';
@@ -68,11 +75,8 @@ export const fileLines = (further: readonly string[], doubts: readonly string[])
   ...doubts.map((name) => detail(bilingual('doubts file', '疑義ファイル'), name)),
 ];
 
-export const setAsideLine = (name: string, message: string): Line =>
-  detail(
-    bilingual('set aside', '使わなかったファイル'),
-    bilingual(`${name}: ${message}`, `${name}（${message}）`),
-  );
+export const setAsideLine = (name: string, { en, ja }: Bilingual): Line =>
+  detail(bilingual('set aside', '使わなかったファイル'), bilingual(`${name}: ${en}`, `${name}（${ja}）`));
 
 const verifiedLabel = bilingual('verified', '検証');
 

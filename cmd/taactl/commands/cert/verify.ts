@@ -9,7 +9,7 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
 import { describeRefusal } from '#evidence/messages/answers.js';
-import type { Refusal } from '#evidence/reasons/reason.js';
+import type { Refusal, Reason } from '#evidence/reasons/reason.js';
 import type { Asked } from '#evidence/moment/index.js';
 import type { SetAside } from '#evidence/proof/questions.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
@@ -27,6 +27,8 @@ import {
   type AuditFinding,
   type AuditsExamination,
 } from '#verifier/examination/audits.js';
+import { explainRefusal } from '#evidence/messages/render.js';
+import { refusalFields } from '#verifier/documents/output/refusal.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { parseInstant } from '../../cli/durations.js';
 import { fileLanguage, languageOption, terminalLanguage } from '../../cli/language.js';
@@ -243,14 +245,14 @@ function detailsOfFiles(
     ...fileLines(namesOf(further), namesOf(listed.filter(suppliesDoubts))),
     ...setAside
       .filter((one) => one !== unreplaced)
-      .map(({ file, refusal }) => setAsideLine(file.name, file.problem ?? refusal.message)),
+      .map((one) => setAsideLine(one.file.name, explainRefusal(whySetAside(one)))),
   ];
   const document = {
     ...(printed && { attachedTo: printedJson(printed) }),
     usedEvidence: namesOf(used),
     refusedEvidence: setAside.map(({ file, refusal, isPartlyUsed }) => ({
       file: file.name,
-      reason: file.problem ?? refusal.message,
+      ...refusalFields(whySetAside({ file, refusal, isPartlyUsed })),
       isPartlyUsed,
     })),
   };
@@ -291,6 +293,10 @@ async function show(
         : 'no unit in these files signed the token; give its proof file, its bracket, or the evidence file of its TSA',
     );
 }
+
+/** A file that could not be read has reached the examination without bytes, and is not really empty. */
+const whySetAside = ({ file, refusal }: SetAside<GivenFile>): { readonly reason: Reason } =>
+  file.problem === undefined ? refusal : { reason: { code: 'FILE_UNREADABLE', detail: file.problem } };
 
 /** @throws CliError if the file says nothing about the certificate or the moment */
 function refusalOrError(unreplaced: SetAside<GivenFile>, files: readonly GivenFile[]): Refusal {

@@ -6,8 +6,7 @@ import { equalBytes, hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { isCovered } from '#evidence/answer/answer.js';
 import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
-import type { Theft } from '#evidence/answer/several-taas.js';
-import { isTheftOf } from '#evidence/answer/stance.js';
+import { isTheftOf, type Theft } from '#evidence/answer/theft.js';
 import { isUnrelated, type Judge } from '#evidence/answer/token-verdict.js';
 import { MAX_EVIDENCE_BYTES } from '#evidence/coverage/file.js';
 import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
@@ -18,7 +17,7 @@ import { CliError, exitCodes, usageError } from '#operations/cluster-client/erro
 import { evidenceFilesIn, isFolder } from './copied-folder.js';
 import { diskFile } from './document-files.js';
 import { readFileOf } from '#operations/operator/trust.js';
-import type { TaaEvidence, TokenEvidence } from '#verifier/documents/combine-judges.js';
+import type { TaaEvidence, TokenEvidence } from '#verifier/documents/combine-taas.js';
 import {
   examineDocuments,
   type DocumentsExamination,
@@ -33,6 +32,7 @@ import { globalFlagsOf, isAddress, type GenesisFlags } from './geneses.js';
 import type { OpenLog } from './logs.js';
 import type { PublishedSources } from './published.js';
 import { unlessPossiblyOld } from '#operations/auditor/evidence/possibly-old-judge.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 
 export interface EvidenceFlags extends GenesisFlags {
   readonly tsaRoots?: string | undefined;
@@ -225,7 +225,7 @@ class Sources {
       : this.#files.addBytes(path, bytes);
     for (const { by } of taken) this.#withNamedFile.add(by);
     if (refusal === null) return;
-    const message = `${taken.length > 0 ? 'a part of ' : ''}${path}: ${refusal.message}`;
+    const message = `${taken.length > 0 ? 'a part of ' : ''}${path}: ${explainRefusal(refusal).en}`;
     if (refusal.code === 'EVIDENCE_UNREADABLE') throw new CliError(exitCodes.usage, refusal.code, message);
     // The file may be of the TAA whose genesis could not be fetched.
     if (this.#published?.lacksGenesis === true) return;
@@ -233,9 +233,9 @@ class Sources {
   }
 
   #refuseLog({ name, genesis: { genesis, hash } }: OpenLog): void {
-    const reason = `its log is of the TAA ${genesis.clusterId} with the fingerprint ${hexOf(hash)}, whose genesis is not given`;
+    const reason = { code: 'LOG_OF_UNKNOWN_TAA', taa: genesis.clusterId, fingerprint: hexOf(hash) } as const;
     this.#files.refused.set(name, { reason, isPartlyUsed: false });
-    const message = `${name}: ${reason}; check --genesis`;
+    const message = `${name}: ${explainRefusal({ reason }).en}; check --genesis`;
     this.#failure ??= new CliError(exitCodes.verificationFailed, 'ANOTHER_CLUSTER', message);
   }
 }
@@ -266,6 +266,7 @@ function withLog(
   };
   return {
     taa: files.taa,
+    isFromLog: true,
     judge: unlessPossiblyOld(hasFiles ? withFiles : log, log, opened.possiblyOld),
     partsFor: async (token, bytes) => files.partsFor(token, bytes, await log.fetch(token)),
     theftOf: theftFinder(pool, opened),

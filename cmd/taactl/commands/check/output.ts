@@ -29,6 +29,7 @@ import { exitCodeOfResult } from '../../cli/answer-exit-code.js';
 import type { Session } from '../../cli/settings.js';
 import type { SavedProof } from './proofs.js';
 import { closingJson } from '#operations/operator/closing-text.js';
+import { refusalFields } from '#verifier/documents/output/refusal.js';
 
 export interface CheckReport extends CheckRecord {
   /** Of the files on the disk, whatever they hold. */
@@ -196,7 +197,11 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     usedEvidence: report.usedEvidence ?? [],
     strayProofs: report.strayProofs ?? [],
     unreadEvidence: report.unreadEvidence ?? [],
-    refusedEvidence: [...report.refusedEvidence].map(([file, refusal]) => ({ file, ...refusal })),
+    refusedEvidence: [...report.refusedEvidence].map(([file, refusal]) => ({
+      file,
+      ...refusal,
+      ...refusalFields(refusal),
+    })),
     ...(report.fetchFailures && { fetchFailures: report.fetchFailures.map((failure) => ({ ...failure })) }),
     ...(report.fetchWarnings && { fetchWarnings: report.fetchWarnings.map((warning) => ({ ...warning })) }),
     proofs: report.proofs.map((proof) => ({

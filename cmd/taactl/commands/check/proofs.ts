@@ -10,7 +10,7 @@ import { writeKeepingMode } from '#platform/files/atomic-file.js';
 import type { TaiNs } from '#base/time/types.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { bilingual, untranslated, type Bilingual } from '#evidence/messages/text.js';
-import { asClauses } from '#evidence/messages/render.js';
+import { asClauses, explainRefusal } from '#evidence/messages/render.js';
 import { cannotProveCurrent } from '#evidence/messages/sentences/covered.js';
 import { repeatedFields } from '#evidence/reasons/repeated-fields.js';
 import { deservesProof, type CheckedDocument } from '#verifier/documents/check.js';
@@ -126,7 +126,7 @@ async function saveProof(
     // This run may have seen only some stamps of the earlier proof, such as those of one period in a ZIP file.
     proof = encodeProofFile(proven, earlier);
     const { refusal } = pools.add(proof);
-    if (refusal !== null) return failed(untranslated(refusal.message));
+    if (refusal !== null) return failed(explainRefusal(refusal));
     const isUnchanged = earlier !== undefined && equalBytes(earlier, proof);
     if (earlier !== undefined && !isUnchanged) {
       const tokens = proven.map(({ token }) => token);

@@ -23,7 +23,7 @@ import { openPublishedFolder } from '#operations/fetching/open-folder.js';
 import type { FetchedList, PublishedFolder } from '#operations/fetching/published-folder.js';
 import { parseFolderAddress, WebServer, type WebOptions } from '#operations/fetching/web-server.js';
 import { sizeText } from '#platform/files/named-file.js';
-import type { TaaEvidence } from '#verifier/documents/combine-judges.js';
+import type { TaaEvidence } from '#verifier/documents/combine-taas.js';
 import type { Folder } from '#verifier/documents/folder.js';
 import { unfetchedLine } from '#verifier/documents/output/summary.js';
 import type { CheckRecord, ServedLists } from '#verifier/documents/record.js';
@@ -120,7 +120,8 @@ export class PublishedSources {
   /** Adds the kept doubts, and the evidence files of the documents. A doubt in any of these must count for the first document too. */
   async addTo(files: FileEvidence, documents: Folder): Promise<void> {
     for (const { taa, pool } of files.pools.all)
-      for (const doubts of await this.#cache.doubtsOf(taa.hash)) pool.add(doubts);
+      for (const doubts of await this.#cache.doubtsOf(taa.hash))
+        pool.add(doubts, this.#cache.folder ?? undefined);
     for await (const token of tokensIn(documents)) await this.#addEvidenceFor(token, files);
   }
 
@@ -142,7 +143,8 @@ export class PublishedSources {
     return { ...evidence, judge: Object.assign(judge, evidence.judge) };
   }
 
-  readonly isUnfetched: IsUnfetched = (tokens, missingLists) =>
+  readonly isUnfetched: IsUnfetched = (tokens, missingLists, unrecorded) =>
+    unrecorded.some((token) => this.#folders.some((folder) => folder.isOutdatedFor(token))) ||
     tokens.some((token) => !this.#areAllOpen || this.#unfetched.has(hexOf(tokenHash(token)))) ||
     missingLists.some((name) => this.#folders.some((folder) => folder.hasListFailed(name)));
 

@@ -1,7 +1,7 @@
 /** The sentences about doubts. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
-import { bilingual, type Bilingual } from '../text.js';
+import { bidiIsolate, bilingual, type Bilingual } from '../text.js';
 import { isOpenEnded, type Doubt, type DoubtPeriod } from '../../doubts/doubt.js';
 import type { Reported } from '../../reasons/table.js';
 import { dateText, type Sentences } from './sentence.js';
@@ -103,9 +103,17 @@ export const doubtSentences = {
       'the evidence shows that the key of the device was reported stolen, and no current doubts file says as of when',
       '証拠には機器の鍵の盗難の報告がありますが、その対象期間を示す最新の疑義ファイルがありません',
     ),
+  DOUBT_OF_EARLIER_LIST: ({ file }) => {
+    const where =
+      file === null ? bilingual('', '') : bilingual(`, in ${bidiIsolate(file)}`, `（${bidiIsolate(file)}）`);
+    return bilingual(
+      `the TAA's newest list of doubts lacks this doubt, which stands in an earlier list${where.en}`,
+      `この疑義は TAA の最新の疑義の一覧にはなく、以前の一覧${where.ja}に記載されています`,
+    );
+  },
   RECOVERY_UNEXPLAINED: () =>
     bilingual(
-      'the cluster was recovered after the audit before the moment, and no current doubts file says which records are lost',
-      '直前の時刻監査の後にクラスタが復旧されていますが、失われた記録の期間を示す最新の疑義ファイルがありません',
+      'the cluster was recovered, and no current doubts file says which records are lost',
+      'クラスタが復旧されていますが、失われた記録の期間を示す最新の疑義ファイルがありません',
     ),
 } satisfies Partial<Sentences>;

@@ -63,5 +63,4 @@ export const warningSentences = {
       `${bidiIsolate(file)}${others === 0 ? '' : ` ほか ${others} 個`}：${ja}`,
     );
   },
-  SENTENCE_OF_CALLER: ({ text }) => text,
 } satisfies Partial<Sentences>;

@@ -10,7 +10,7 @@
  */
 
 import { sha256 } from '#base/crypto.js';
-import { isTheftOf } from '../../answer/stance.js';
+import { isTheftOf } from '../../answer/theft.js';
 import type { DoubtSources } from '../../answer/findings.js';
 import type { Doubt } from '../../doubts/doubt.js';
 import type { VerifiedDoubts } from '../../doubts/file.js';

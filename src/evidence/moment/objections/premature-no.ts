@@ -90,8 +90,23 @@ export function mayBeOfUnknownDevice(asked: DeviceCase): boolean {
   return signer !== null && (!standings.isProven || keyHeld === 'partly' || mayBeOfUnknownPartner(asked));
 }
 
+/**
+ * Whether any file shows a recovery, and no complete doubts of the device show it too. The records that are left prove a lapse just as well
+ * if passes were lost, and only the doubts tell the two apart. A program that has just searched the log has read the doubts there.
+ */
+export function mayHideLostRecords({ evidence, doubts, fetchedUnder }: DeviceCase): boolean {
+  const { file, recoveries = 0 } = doubts;
+  const shown = Math.max(evidence.recoveries.length, recoveries);
+  if (shown === 0 || fetchedUnder !== undefined) return false;
+  return file?.complete !== true || file.recoveries.length < shown;
+}
+
+/** Null if no release, pass or device can be missing from the evidence. */
+export const evidenceNeededForNo = (asked: DeviceCase): NeededEvidence | null =>
+  recordsNeededForNo(asked) ?? (mayHideLostRecords(asked) ? { mayBeForbidden: true } : null);
+
 /** Null if the evidence has an audit after the moment and hides no device, or if the program has searched the log up to after the moment. */
-export function evidenceNeededForNo(asked: DeviceCase): NeededEvidence | null {
+function recordsNeededForNo(asked: DeviceCase): NeededEvidence | null {
   if (hasLaterAudit(asked) && !mayBeOfUnknownDevice(asked)) return null;
   const { evidence, moment, claimed = moment, fetchedUnder } = asked;
   const isNewAndWhole = (files: readonly FileContents[]): boolean =>

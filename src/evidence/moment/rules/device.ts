@@ -31,6 +31,8 @@ export interface DeviceFacts {
   readonly isOfOtherDevice: boolean;
   /** The evidence may lack a change of the device's units or partners, so a device whom it does not name may have made the token. */
   readonly mayBeOfUnknownDevice: boolean;
+  /** A file shows a recovery, and no complete doubts file shows it too. So the records that are left may lack passes. */
+  readonly mayHideLostRecords: boolean;
   /** Null if no such release, pass or change can be missing, for example because the program has just searched the log. */
   readonly neededForNo: NeededEvidence | null;
   /** The records show a stolen key of the device or a recovery, and no current doubts file says which period is affected. */
@@ -73,13 +75,13 @@ export function lostRecords({ doubts }: DeviceFacts): Decision | null {
 }
 
 /**
- * One question that the records answer with no is enough, unless an unknown device may have made the token. A stolen key or a faulty clock
- * cannot turn that no into a yes.
+ * One question that the records answer with no is enough, unless an unknown device may have made the token, or a recovery may have
+ * lost passes. A stolen key or a faulty clock cannot turn that no into a yes.
  *
  * Example: the TSA was stopped at 09:59:20, released at 10:00:10, and passed an audit at 10:00:20. The answer is No.
  */
-export function provenNo({ parts, mayBeOfUnknownDevice }: DeviceFacts): Decision | null {
-  return parts.includes('no') && !mayBeOfUnknownDevice ? { answer: 'no' } : null;
+export function provenNo(facts: DeviceFacts): Decision | null {
+  return facts.parts.includes('no') && !mayLackRecords(facts) ? { answer: 'no' } : null;
 }
 
 /**
@@ -139,8 +141,11 @@ export function nothingAgainst({ missing, withoutInterlock }: DeviceFacts): Deci
 }
 
 /** Whether the answer would be No if no release, pass or change is missing from the evidence. */
-const hasUnprovenNo = ({ parts, isForbiddenSoFar, mayBeOfUnknownDevice }: DeviceFacts): boolean =>
-  isForbiddenSoFar || (parts.includes('no') && mayBeOfUnknownDevice);
+const hasUnprovenNo = (facts: DeviceFacts): boolean =>
+  facts.isForbiddenSoFar || (facts.parts.includes('no') && mayLackRecords(facts));
+
+const mayLackRecords = (facts: DeviceFacts): boolean =>
+  facts.mayBeOfUnknownDevice || facts.mayHideLostRecords;
 
 /** A covered token is provisional while evidence is missing that could still speak against it. */
 export function coveredAnswer(missing: readonly Missing[], withoutInterlock: boolean): Answer {

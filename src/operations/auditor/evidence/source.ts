@@ -7,7 +7,7 @@ import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { constantContentKey, remembering } from '#base/caches/remember.js';
 import type { TaiNs } from '#base/time/types.js';
-import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { decodeDoubtsFile, verifyDoubts } from '#evidence/doubts/file.js';
 import { addsToDoubts } from '#evidence/doubts/histories.js';
@@ -24,9 +24,9 @@ import {
   type JudgedMoment,
   type MomentJudge,
   type MomentQuery,
+  type MomentRefusal,
 } from '#evidence/moment/index.js';
 import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '#evidence/moment/supplement.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { fetchDoubtsFile, listDoubts } from '../../cluster-client/doubts.js';
@@ -241,7 +241,7 @@ export interface DeviceEvidence extends CurrentDoubts, MomentFiles {
 export interface MomentEvidence extends DeviceEvidence {
   /** For a token, the other devices of the group. */
   readonly others: readonly DeviceEvidence[];
-  /** The files of all devices, as `judgeMoment` takes them. */
+  /** The files of all devices, as `judgeFetchedMoment` takes them. */
   readonly files: readonly Uint8Array[];
   /** Gives these files the weight of a search of the log, which they lose once they are saved. */
   readonly fromLog: FromLog;
@@ -386,17 +386,10 @@ const filesOf = ({
  * Embeds the doubts file in the bracket if a doubt applies to the query. A recipient of the bracket alone then learns of the doubt, and a
  * verifier that does not support doubts refuses the bracket.
  */
-export const withDoubt = (
+export const embedDoubts = (
   bracket: Uint8Array,
   doubts: Uint8Array,
-  asked: Asked,
-  trust: BundleTrust,
-): Uint8Array => embedDoubts(bracket, doubts, judgeMoment([bracket, doubts], asked, trust, nodeVerifier));
-
-const embedDoubts = (
-  bracket: Uint8Array,
-  doubts: Uint8Array,
-  judged: ReturnType<typeof judgeMoment>,
+  judged: JudgedMoment | MomentRefusal,
 ): Uint8Array =>
   judged.ok && judged.doubts.standing.length > 0
     ? encodeBracket({ ...decodeBracket(bracket), doubts })

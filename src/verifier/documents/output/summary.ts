@@ -13,6 +13,7 @@ import {
 } from '#evidence/messages/text.js';
 import { closingSentences } from '#evidence/messages/details/closing.js';
 import { contradictionWarning } from '#evidence/messages/details/contradiction.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 import type { CheckRecord } from '../record.js';
 import {
   countRow,
@@ -241,11 +242,12 @@ export function noteLines(record: CheckRecord): readonly Bilingual[] {
       ),
     ...closingLines(documents),
     ...unheardLines(documents),
-    ...[...refusedEvidence].map(([file, { reason, isPartlyUsed }]) => {
-      const [name, cause] = [file, reason].map(safeText);
+    ...[...refusedEvidence].map(([file, refusal]) => {
+      const name = safeText(file);
+      const { en, ja } = explainRefusal(refusal);
       return bilingual(
-        `Warning: ${isPartlyUsed ? 'a part of ' : ''}${name} was not used as evidence: ${cause}.`,
-        `注意：${name} ${isPartlyUsed ? 'の一部' : ''}は、破損しているか別の TAA のものであるため、証拠として使っていません（${cause}）。`,
+        `Warning: ${refusal.isPartlyUsed ? 'a part of ' : ''}${name} was not used as evidence: ${safeText(en)}.`,
+        `注意：${name} ${refusal.isPartlyUsed ? 'の一部' : ''}は、証拠として使っていません。${safeText(ja)}。`,
       );
     }),
     renamedEvidence.length > 0 &&

@@ -68,7 +68,7 @@ export const columnTitles: readonly Bilingual[] = [
   bilingual('Reason', '理由'),
 ];
 
-/** The sentence for a table of results that says what `checkDocuments` does not judge. */
+/** The sentence for a table of results that says what a check does not judge. */
 export const notJudgedNote = bilingual(
   'Not judged: who signed, whether the TSA is accredited, and whether a certificate was revoked.',
   '署名者が誰であるか、TSA が認定を受けているか、証明書が失効していないかは判定しません。',

@@ -16,6 +16,7 @@ import type { TaaPool } from '#evidence/proof/taa-pools.js';
 import { readIndex, TsaFinder, type IndexedTsa } from '#evidence/published/index-file.js';
 import { evidenceFileName, INDEX_NAME } from '#evidence/published/names.js';
 import { hasFewerRecords, isEarlierVersion, standsIn, type HeldCopy } from '#evidence/published/versions.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 import {
   damaged,
   EARLIER_VERSION,
@@ -197,7 +198,7 @@ export class PublishedFolder {
 
   #openEvidence(bytes: Uint8Array, device: string): OpenedEvidence | string {
     const source = this.#taa.pool.openFile(bytes);
-    if (!source.ok) return source.message;
+    if (!source.ok) return explainRefusal(source).en;
     const [evidence] = source.coverage;
     if (evidence?.device !== device) return 'this is not the evidence file that the index names';
     const { knownAt, closed } = summariseEvidence(evidence);
@@ -206,7 +207,7 @@ export class PublishedFolder {
 
   #openList(bytes: Uint8Array, name: string): Source | string {
     const source = this.#taa.pool.openFile(bytes);
-    if (!source.ok) return source.message;
+    if (!source.ok) return explainRefusal(source).en;
     const [list] = source.lists;
     const isNamed = list?.hour !== undefined && listFileName(list.device, list.hour) === name;
     return isNamed ? source : 'this is not the list of that hour';

@@ -9,7 +9,7 @@ import { evidenceFileName, INDEX_NAME } from '#evidence/published/names.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { IsUnfetched } from '../../documents/unfetched.js';
 import type { PublishedFinder } from '../../examination/file-evidence.js';
-import type { FailureCause } from '../../fetching/faults.js';
+import { isNotRenewed, type FailureCause } from '../../fetching/faults.js';
 import { reasonOfFault, reasonOfWarning } from '../../fetching/messages.js';
 import type { Asker, Fetched, PublishedFolder } from './folder.js';
 
@@ -50,6 +50,8 @@ export class FolderVisit {
   readonly #failedLists = new Set<string>();
   /** The hexadecimal hashes of the tokens for which a TAA was not heard. */
   readonly #unfetched = new Set<string>();
+  /** The same for the tokens whose evidence on a server is over seven days old. */
+  readonly #outdated = new Set<string>();
 
   constructor(folders: ReadonlyMap<string, PublishedFolder>, now: TaiNs) {
     this.#folders = folders;
@@ -76,6 +78,7 @@ export class FolderVisit {
     );
     if ([index, ...files].some(({ isUnfetched }) => isUnfetched))
       this.#unfetched.add(hexOf(tokenHash(token)));
+    if (files.some(({ warning }) => isNotRenewed(warning))) this.#outdated.add(hexOf(tokenHash(token)));
     const evidence = files.flatMap(({ contents }) => contents?.source ?? []);
     if (usefulLists.length === 0) return evidence;
     // A sender's proof may name the list of a TSA that publishes nothing, and the server need not learn of that TSA.
@@ -90,10 +93,10 @@ export class FolderVisit {
     return this.#folders.size === 0 ? undefined : this.#isUnfetched;
   }
 
-  readonly #isUnfetched: IsUnfetched = (tokens, missingLists) =>
-    this.failedReads.length > 0 &&
-    (tokens.some((token) => this.#unfetched.has(hexOf(tokenHash(token)))) ||
-      missingLists.some((name) => this.#failedLists.has(name)));
+  readonly #isUnfetched: IsUnfetched = (tokens, missingLists, unrecorded) =>
+    hasAnyOf(this.#unfetched, tokens) ||
+    hasAnyOf(this.#outdated, unrecorded) ||
+    missingLists.some((name) => this.#failedLists.has(name));
 
   /** Nothing proves a list complete, so the cached lists are read again if they lack the token. */
   async #listsFor(
@@ -147,3 +150,6 @@ export class FolderVisit {
 }
 
 const keyOf = ({ taa }: TaaPool, name: string): string => `${taa.hash}/${name}`;
+
+const hasAnyOf = (hashes: ReadonlySet<string>, tokens: readonly TimeStampToken[]): boolean =>
+  hashes.size > 0 && tokens.some((token) => hashes.has(hexOf(tokenHash(token))));

@@ -6,17 +6,12 @@ import test, { type ExecutionContext } from 'ava';
 import { parseCertificate } from '#base/x509.js';
 import { DAY, HOUR, MINUTE, NS_PER_MS, taiNs } from '#base/time/types.js';
 import { isDoubtsFile } from '#evidence/moment/files.js';
-import {
-  encodeProofFile,
-  EvidencePool,
-  judgeMoment,
-  nodeVerifier,
-  verdictOfMoment,
-  type Present,
-} from '#verifier/index.js';
+import { encodeProofFile, nodeVerifier } from '#verifier/index.js';
 import type { BuiltIn } from '#verifier/pages/outcome.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
+import type { Present } from '#evidence/age/present.js';
 import { ArchivedLog } from '../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { close } from '../../../support/evidence/closing.js';
@@ -27,6 +22,7 @@ import { Scene } from '../../../support/evidence/stories/token-stories.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
 import { onDate } from '../../../support/today.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { askAudits, summaryOf, askPool } from '../../../support/evidence/asking.js';
 
 /** A TSA stamps invoice.txt between two audits. Each command runs on the date that the log has reached. */
 function invoiceStory(t: ExecutionContext) {
@@ -290,18 +286,18 @@ test('a kept pool goes on ageing, and refuses an invalid date', async (t) => {
   const scene = new RecordingScene().recorded().idle(3);
   const proof = encodeProofFile([{ token: scene.read, files: (await scene.fetch()).files }]);
   let now: Present = new Date(Number(scene.tsa.cluster.now / NS_PER_MS));
-  const pool = new EvidencePool(scene.tsa.trust, nodeVerifier, () => now);
+  const pool = new PooledEvidence(scene.tsa.trust, nodeVerifier, () => now);
   pool.add(proof);
-  t.like(pool.judge(scene.read), { answer: 'yes', overdue: undefined });
+  t.like(askPool(pool, scene.read), { answer: 'yes', overdue: undefined });
   now = taiNs(scene.tsa.cluster.now + 8n * DAY);
-  t.like(pool.judge(scene.read), { answer: 'provisional', overdue: 'oldDoubts', askAgainAt: undefined });
+  t.like(askPool(pool, scene.read), { answer: 'provisional', overdue: 'oldDoubts', askAgainAt: undefined });
   now = new Date('not a date');
-  t.throws(() => pool.judge(scene.read), { instanceOf: RangeError });
+  t.throws(() => askPool(pool, scene.read), { instanceOf: RangeError });
 });
 
 /** The answer of the library, some time after the log's last record. */
 function judgedAfter(time: bigint, { tsa, token }: Scene, files: readonly Uint8Array[]) {
-  return judgeMoment(files, { token }, tsa.trust, nodeVerifier, [], taiNs(tsa.cluster.now + time));
+  return askAudits(files, { token }, tsa.trust, nodeVerifier, [], taiNs(tsa.cluster.now + time));
 }
 
 test('the old doubts of one partner make the answer of a group overdue', async (t) => {
@@ -330,10 +326,7 @@ test('an overdue answer claims no former Yes for evidence that was never final',
   const { files } = await scene.idle(3).fetch();
   const judged = judgedAfter(8n * DAY, scene, [...files.filter((file) => !isDoubtsFile(file)), early]);
   t.like(judged, { overdue: 'oldDoubts', formerly: { answer: 'provisional' } });
-  t.regex(
-    verdictOfMoment(judged).reason.en,
-    /^the evidence is genuine, and on .* the answer was "Provisional"/,
-  );
+  t.regex(summaryOf(judged).reason.en, /^the evidence is genuine, and on .* the answer was "Provisional"/);
 });
 
 test('the final evidence of a closed TAA never gets overdue, unlike an early bracket beside its final doubts', async (t) => {

@@ -12,20 +12,22 @@ import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { HOUR, taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
-import { judgeAnchors, judgeMoment, nodeVerifier, readAnchorsFile } from '#verifier/index.js';
+import { nodeVerifier, readAnchorsFile } from '#verifier/index.js';
+import { judgeAnchors } from '#evidence/moment/anchors.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { anchor, first, second } from '../../../support/evidence/anchoring.js';
 import { DAY, instant } from '../../../support/evidence/audited-device.js';
 import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 const both = [first.root, second.root];
 
 async function evidenceOf(story: TokenStory) {
   const files = await story.evidence();
   const file = (await anchorsFileFromLog(story.source.log(), files[0], both)) ?? new Uint8Array(0);
-  const judged = judgeMoment(files, instant(story.moment), story.source.trust, nodeVerifier);
+  const judged = askAudits(files, instant(story.moment), story.source.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   const anchors = readAnchorsFile(file) ?? [];
   const named = (roots = both, given = anchors): readonly string[] =>

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
-import { knowsMore, withDoubt } from '#operations/auditor/evidence/source.js';
+import { knowsMore } from '#operations/auditor/evidence/source.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { decode, encode, type CborMap } from '#base/cbor.js';
 import { readInstant } from '#platform/files/written-instant.js';
@@ -13,20 +13,17 @@ import { taiNs } from '#base/time/types.js';
 import { parseTypedMoment, utcMomentOf } from '#evidence/answer/leap-seconds.js';
 import { decodeDoubtsFile, encodeDoubtsFile } from '#evidence/doubts/file.js';
 import {
-  answerOfRefusal,
   decodeBracket,
-  describeMoment,
   encodeBracket,
-  judgeCertificate,
-  judgeMoment,
   nodeVerifier,
   trustOfGenesis,
   verifyCertificateBundle,
   verifyGenesis,
-  type Asked,
-  type JudgedMoment,
 } from '#verifier/index.js';
 import { hasGap } from '#evidence/moment/evidence.js';
+import { answerOfRefusal } from '#evidence/answer/answer.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import type { Asked, JudgedMoment } from '#evidence/moment/index.js';
 import { clusterId, runOf, S } from '../../../support/state-machine/cluster.js';
 import {
   audited,
@@ -42,11 +39,13 @@ import { AuditedDevice, DAY, instant, LEASE } from '../../../support/evidence/au
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import { makeToken } from '../../../support/evidence/token-maker.js';
+import { withDoubt } from '../../../support/evidence/with-doubt.js';
+import { askCertificate, askAudits } from '../../../support/evidence/asking.js';
 
 const FAILS = 700_000_000n;
 
 function judge(tsa: AuditedDevice, files: readonly Uint8Array[], asked: Asked = { token }): JudgedMoment {
-  const judged = judgeMoment(files, asked, tsa.trust, nodeVerifier);
+  const judged = askAudits(files, asked, tsa.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   return judged;
 }
@@ -60,7 +59,7 @@ async function answerAt(tsa: AuditedDevice, time: bigint): Promise<JudgedMoment>
 function certificateAnswer(tsa: AuditedDevice, receipt: Uint8Array, doubts: readonly Uint8Array[]) {
   const audit = verifyCertificateBundle(null, receipt, tsa.trust, nodeVerifier);
   if (!audit.ok) throw new Error(audit.message);
-  return judgeCertificate(audit, doubts, tsa.trust, nodeVerifier);
+  return askCertificate(audit, doubts, tsa.trust, nodeVerifier);
 }
 
 test('yes takes both audits, the settlement and doubts that are dated after the moment', async (t) => {
@@ -135,7 +134,7 @@ test('taking the doubt out of a bracket or out of its list never gives yes', asy
   const held = decodeBracket(bracket);
   t.deepEqual(encodeBracket(held), bracket);
   t.like(judge(tsa, [encodeBracket({ ...held, doubts: undefined })]), { answer: 'provisional' });
-  const refusal = (...files: readonly Uint8Array[]) => judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+  const refusal = (...files: readonly Uint8Array[]) => askAudits(files, { token }, tsa.trust, nodeVerifier);
   const fields = decode(bracket) as CborMap;
   for (const changed of [
     new Map([...fields, ['v', 1]]),
@@ -154,7 +153,7 @@ test('taking the doubt out of a bracket or out of its list never gives yes', asy
   const other = await tsa.doubtsFile(tsa.cluster.stateMachine.deviceByIdentity(identity)?.id);
   const withOthers = [await bracketOf(tsa), other];
   t.like(judge(tsa, withOthers), { answer: 'provisional', doubts: { state: 'missing' } });
-  t.like(judgeMoment(withOthers, { at: made }, tsa.trust, nodeVerifier), {
+  t.like(askAudits(withOthers, { at: made }, tsa.trust, nodeVerifier), {
     codes: ['DOUBTS_OF_ANOTHER_DEVICE'],
   });
   for (let at = 0; at < bracket.length; at += 307) {
@@ -245,7 +244,7 @@ test('at version 7, the bracket of an earlier moment gives no yes for a token af
   t.like(describeMoment(chosen), { tone: 'doubt' });
   t.regex(
     describeMoment(chosen).title.en,
-    /^Provisional: .* but the next audit and evidence from two days later are missing\.$/,
+    /^Provisional: .* but the next audit and evidence from two days later are missing\. Check again .* after /,
   );
   t.like(await answerAt(tsa, asked.at.earliest), { answer: 'no', failure: { sequence: 3 } });
 });
@@ -347,7 +346,7 @@ function aroundNewYear(inserted: boolean) {
   const ask = async (text: string) => {
     const asked = parseTypedMoment(text, (written) => readInstant(written, builtinLeapTable));
     const bracket = await bracketFromLog(tsa.log(), tsa.device, utcMomentOf(asked.atUtc, asked.isLeapSecond));
-    return judgeMoment([bracket], asked, tsa.trust, nodeVerifier);
+    return askAudits([bracket], asked, tsa.trust, nodeVerifier);
   };
   return { midnight, ask };
 }
@@ -378,8 +377,8 @@ test('the golden doubts file and the golden bracket with a doubt verify for ever
   const doubts = golden('doubts');
   t.deepEqual(encodeBracket(decodeBracket(bracket)), bracket);
   t.deepEqual(encodeDoubtsFile(decodeDoubtsFile(doubts)), doubts);
-  t.like(judgeMoment([bracket], { at: made }, trust, nodeVerifier), { answer: 'inDoubt' });
-  t.like(judgeMoment([bracket, doubts], { at: made }, trust, nodeVerifier), {
+  t.like(askAudits([bracket], { at: made }, trust, nodeVerifier), { answer: 'inDoubt' });
+  t.like(askAudits([bracket, doubts], { at: made }, trust, nodeVerifier), {
     answer: 'yes',
     doubts: { lifted: [{ cause: 'unitKey', since: SINCE, amendment: { kind: 'withdrawn' } }] },
   });

@@ -3,36 +3,27 @@
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { taiNs } from '#base/time/types.js';
-import {
-  describeMoment,
-  encodeProofFile,
-  EvidencePool,
-  judgeMoment,
-  nodeVerifier,
-  verdictOfMoment,
-  type JudgedMoment,
-  type TokenVerdict,
-} from '#verifier/index.js';
+import { encodeProofFile, nodeVerifier } from '#verifier/index.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, DAY, LEASE } from '../../../support/evidence/audited-device.js';
 import { CLOSE, close, pass, prepareClosing } from '../../../support/evidence/closing.js';
 import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { stop } from '../../../support/evidence/stories/token-stories.js';
+import { askAudits, summaryOf, askPool, type Worded } from '../../../support/evidence/asking.js';
 
 const TEN_YEARS = 3_653n * DAY;
 
 const proofOf = async (scene: RecordingScene): Promise<Uint8Array> =>
   encodeProofFile([{ token: scene.read, files: (await scene.fetch()).files }]);
 
-function verdictAfter(
-  time: bigint,
-  scene: RecordingScene,
-  files: readonly Uint8Array[],
-): TokenVerdict | null {
-  const pool = new EvidencePool(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now + time));
+function verdictAfter(time: bigint, scene: RecordingScene, files: readonly Uint8Array[]): Worded | null {
+  const pool = new PooledEvidence(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now + time));
   for (const file of files) if (!pool.add(file).ok) throw new Error('a file does not verify');
-  return pool.judge(scene.read);
+  return askPool(pool, scene.read);
 }
 
 async function fromLog(scene: RecordingScene): Promise<JudgedMoment> {
@@ -42,10 +33,10 @@ async function fromLog(scene: RecordingScene): Promise<JudgedMoment> {
 }
 
 /** By a proof file, an evidence file and the log. */
-const verdictsOf = async (scene: RecordingScene): Promise<readonly (TokenVerdict | null)[]> => [
+const verdictsOf = async (scene: RecordingScene): Promise<readonly (Worded | null)[]> => [
   verdictAfter(TEN_YEARS, scene, [await proofOf(scene)]),
   verdictAfter(TEN_YEARS, scene, [await evidenceFileOf(scene.tsa), ...(await scene.lists())]),
-  verdictOfMoment(await fromLog(scene)),
+  summaryOf(await fromLog(scene)),
 ];
 
 test('ten years after the closing, a recorded token gets a Yes from every source', async (t) => {
@@ -91,7 +82,7 @@ test('the closing changes neither a No nor the answer about a time', async (t) =
   stop(stopped.pass(-30).at(-20));
   for (const { tsa } of [stopped, sound]) await close(tsa);
   t.like(await fromLog(stopped), { answer: 'no' });
-  t.like(judgeMoment((await sound.fetch()).files, { at: made }, sound.tsa.trust, nodeVerifier), {
+  t.like(askAudits((await sound.fetch()).files, { at: made }, sound.tsa.trust, nodeVerifier), {
     answer: 'yes',
   });
 });

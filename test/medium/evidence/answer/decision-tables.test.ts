@@ -3,14 +3,16 @@
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
-import { encodeProofFile, EvidencePool, judgeMoment } from '#verifier/index.js';
+import { encodeProofFile } from '#verifier/index.js';
 import { endsInLapse } from '#evidence/moment/audits.js';
 import type { Evidence, PassedAudit } from '#evidence/moment/evidence.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { release, stop } from '../../../support/evidence/stories/token-stories.js';
+import { askAudits, auditsInPool, askPool } from '../../../support/evidence/asking.js';
 
 type Tell = (scene: RecordingScene) => unknown;
 
@@ -65,11 +67,11 @@ test('a stop just after a token’s moment counts, because the TSA’s clock may
   stop(scene.tsa);
   const { files } = await scene.idle(3).fetch();
   const { token, tsa } = scene;
-  const ofToken = judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+  const ofToken = askAudits(files, { token }, tsa.trust, nodeVerifier);
   if (!ofToken.ok) throw new Error(ofToken.message);
   t.is(stoppedAt - ofToken.moment.latest, 200n * MS);
   t.like(ofToken.issuing, { permitted: false, because: 'RESTRICTED', partly: true });
-  t.like(judgeMoment(files, { at: ofToken.moment }, tsa.trust, nodeVerifier), {
+  t.like(askAudits(files, { at: ofToken.moment }, tsa.trust, nodeVerifier), {
     issuing: { permitted: true },
   });
 });
@@ -108,11 +110,11 @@ for (const [decider, about, tell, days, answer] of pools)
     const proof = encodeProofFile([{ token: scene.read, files: await scene.idle(days).files() }]);
     const files = [proof, await publishedEvidence(scene.tsa)];
     for (const order of [files, files.toReversed()]) {
-      const pool = new EvidencePool(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
+      const pool = new PooledEvidence(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
       for (const file of order) t.true(pool.add(file).ok);
-      const verdict = pool.judge(scene.read);
+      const verdict = askPool(pool, scene.read);
       t.regex(`${verdict?.answer}: ${verdict?.reason.en}`, answer);
-      t.is(pool.judgeMoment(scene.token) === null, decider === 'the statement');
+      t.is(auditsInPool(pool, scene.token) === null, decider === 'the statement');
     }
   });
 

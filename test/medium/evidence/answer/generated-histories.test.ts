@@ -5,7 +5,8 @@ import { taiNs } from '#base/time/types.js';
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { generateKey } from '#platform/pki/signer.js';
-import { judgeMoment, nodeVerifier, type JudgedMoment } from '#verifier/index.js';
+import { nodeVerifier } from '#verifier/index.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { choicesOfEvidence, judge } from '../../../support/comparison/answers.js';
 import { generateHistory } from '../../../support/comparison/histories.js';
 import { loadProgram } from '../../../support/comparison/program.js';
@@ -17,6 +18,7 @@ import { unitCertificate } from '../../../support/evidence/token-maker.js';
 import { runs } from '../../../support/runs.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { S } from '../../../support/state-machine/cluster.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 /** In these histories, a host issues while it is forbidden, beside a standby that has been idle for more than a week. */
 const BESIDE_IDLE_STANDBY = [55, 201, 202];
@@ -89,7 +91,7 @@ test("no bracket of a replaced host gives No about its successor's token", async
       const moment = { earliest: time, latest: time };
       const { bracket, supplement } = await momentFilesFromLog(tsa.log(), tsa.device, moment);
       const files = [bracket, supplement ?? []].flat();
-      const judged = judgeMoment(files, { token }, tsa.trust, nodeVerifier) as JudgedMoment;
+      const judged = askAudits(files, { token }, tsa.trust, nodeVerifier) as JudgedMoment;
       t.not(judged.answer, 'no', `seed ${seed}, the bracket of ${second + 10} s`);
       if (judged.isOfAnotherMoment === true) withheld += 1;
     }

@@ -2,21 +2,13 @@
 
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';
-import {
-  describeMoment,
-  encodeProofFile,
-  EvidencePool,
-  judgeMoment,
-  nodeVerifier,
-  readTimeStampToken,
-  verdictOfMoment,
-  type Asked,
-  type JudgedMoment,
-  type TokenVerdict,
-} from '#verifier/index.js';
+import { encodeProofFile, nodeVerifier, readTimeStampToken } from '#verifier/index.js';
 import { verifyCoverage } from '#operations/auditor/coverage/verify.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { openMomentFile } from '#evidence/moment/files.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
+import type { Asked, JudgedMoment } from '#evidence/moment/index.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { made, thefts, unitKey } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, DAY } from '../../../support/evidence/audited-device.js';
@@ -34,22 +26,23 @@ import {
 } from '../../../support/evidence/stories/recording-stories.js';
 import { inBer } from '../../../support/evidence/token-maker.js';
 import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
+import { askAudits, summaryOf, askPool, type Worded } from '../../../support/evidence/asking.js';
 
 function judge(
   { tsa, token }: RecordingScene,
   files: readonly Uint8Array[],
   asked: Asked = { token },
 ): JudgedMoment {
-  const judged = judgeMoment(files, asked, tsa.trust, nodeVerifier);
+  const judged = askAudits(files, asked, tsa.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   return judged;
 }
 
-async function byStatements(scene: RecordingScene, ...further: Uint8Array[]): Promise<TokenVerdict | null> {
+async function byStatements(scene: RecordingScene, ...further: Uint8Array[]): Promise<Worded | null> {
   const files = [await publishedEvidence(scene.tsa), ...(await scene.lists()), ...further];
-  return new EvidencePool(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now)).judge(
+  return askPool(
+    new PooledEvidence(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now)),
     scene.read,
-    scene.token,
     files,
   );
 }
@@ -66,7 +59,7 @@ for (const [title, [answer, basis, reason, tell]] of Object.entries({ ...basisSt
     t.like(fetched, { answer, basis });
     t.regex(describeMoment(fetched).title.en, reason, 'with the lists that cert get fetches');
     t.regex(describeMoment(judged).title.en, reason);
-    for (const verdict of [verdictOfMoment(judged), await byStatements(scene)]) {
+    for (const verdict of [summaryOf(judged), await byStatements(scene)]) {
       t.like(verdict, { answer, basis: basis ?? undefined });
       t.regex(verdict?.reason.en ?? '', reason);
     }
@@ -111,7 +104,7 @@ test('the Yes for a confirmed token claims a time between request and answer, an
   const scene = new RecordingScene(11).recording().pass(-30);
   scene.at(10).recordTokens([scene.token], 'confirmed');
   const judged = judge(scene, await scene.pass(30).idle(3).files());
-  const verdict = verdictOfMoment(judged);
+  const verdict = summaryOf(judged);
   t.like(verdict, { answer: 'yes', isConfirmed: true });
   for (const { en } of [describeMoment(judged).title, verdict.reason]) t.notRegex(en, /vouched/);
   t.regex(lineOf(judged, 'basis'), /between the request and the answer, give or take/);
@@ -163,7 +156,7 @@ test('a statement has the weakest basis for the rest of a day with too many chan
 
 test('a new token is not shown until it is recorded, and its row says when to ask again', async (t) => {
   const scene = new RecordingScene().unrecorded();
-  const before = verdictOfMoment(judge(scene, await scene.files()));
+  const before = summaryOf(judge(scene, await scene.files()));
   t.like(before, { answer: 'notShown', askAgainAt: made.earliest + 300n * S });
   t.regex(
     before.reason.en,
@@ -175,7 +168,7 @@ test('a new token is not shown until it is recorded, and its row says when to as
     /not on record(?! yet)|outside the TSA/,
   );
   scene.at(40).recordTokens([scene.token]);
-  t.like(verdictOfMoment(judge(scene, await scene.files())), {
+  t.like(summaryOf(judge(scene, await scene.files())), {
     answer: 'provisional',
     basis: 'recorded',
     recordedAt: made.earliest + 40n * S,
@@ -185,7 +178,7 @@ test('a new token is not shown until it is recorded, and its row says when to as
 
 test('a row advises asking the TSA or adding its list only where that can change the answer', async (t) => {
   const stepsOf = (scene: RecordingScene, files: readonly Uint8Array[]) =>
-    verdictOfMoment(judge(scene, files))
+    summaryOf(judge(scene, files))
       .reason.en.match(/ask the TSA whether|add the TSA's list/gi)
       ?.join()
       .toLowerCase() ?? '';
@@ -272,10 +265,7 @@ test('at version 9, a proposed doubt gives In doubt and awaits a decision, unles
     until: tsa.cluster.now,
     offset: S,
   });
-  const verdicts = async () => [
-    verdictOfMoment(judge(scene, await scene.files())),
-    await byStatements(scene),
-  ];
+  const verdicts = async () => [summaryOf(judge(scene, await scene.files())), await byStatements(scene)];
   for (const verdict of await verdicts()) {
     t.like(verdict, { answer: 'inDoubt', awaitsDecision: true });
     t.regex(verdict?.reason.en ?? '', /; the doubt awaits a decision/);
@@ -306,7 +296,7 @@ for (const [offset, accuracyMs, says] of [
     t.is(judged.answer, 'yes');
     t.true(judged.moment.earliest <= trueTime && trueTime <= judged.moment.latest);
     t.regex(lineOf(judged, 'accuracy'), says);
-    for (const { en } of [describeMoment(judged).title, verdictOfMoment(judged).reason])
+    for (const { en } of [describeMoment(judged).title, summaryOf(judged).reason])
       t.is(/the stated accuracy is disproved/i.test(en), says.source.includes('disproved'));
   });
 
@@ -329,8 +319,8 @@ for (const [version, offset, accuracyMs, remark] of [
     optIn(tsa);
     for (const time of [-90, -30, 30, 90, 150]) scene.at(time).audit(time === 30 ? offset * MS : 0n);
     const file = await publishedEvidence(tsa);
-    const pool = new EvidencePool(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now));
-    const verdict = token && pool.judge(token, scene.token, [file]);
+    const pool = new PooledEvidence(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now));
+    const verdict = token && askPool(pool, token, [file]);
     t.is(verdict?.answer, 'yes');
     t.is(verdict?.reason.en.split('the stated accuracy is ')[1], remark);
     for await (const { faults } of verifyCoverage(tsa.log(), tsa.trust)) t.deepEqual(faults, []);
@@ -344,5 +334,5 @@ test('at version 9, a No awaits no decision, although a doubt about that time is
   tsa.sendReport({ report: 'tokenFault', at: now, from: made.earliest - S, until: now, offset: S });
   const judged = judge(scene, await scene.files());
   t.true(judged.doubts.awaitsDecision);
-  t.like(verdictOfMoment(judged), { answer: 'no', awaitsDecision: undefined });
+  t.like(summaryOf(judged), { answer: 'no', awaitsDecision: undefined });
 });

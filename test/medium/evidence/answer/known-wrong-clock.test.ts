@@ -4,13 +4,17 @@ import test from 'ava';
 import { groundsJson } from '../../../../cmd/taactl/commands/cert/moment-text.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { HOUR, taiNs } from '#base/time/types.js';
-import { describeMoment, encodeProofFile, EvidencePool, type JudgedMoment } from '#verifier/index.js';
+import { encodeProofFile } from '#verifier/index.js';
 import type { InterlockReport } from '#evidence/interlock-report.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { made } from '../../../support/evidence/stories/answer-stories.js';
 import type { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { GATE, NO_GATE, RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { askPool } from '../../../support/evidence/asking.js';
 
 const NAMED = /a wrong clock was reported on 2026-12-23 02:06:26 UTC/i;
 
@@ -48,10 +52,10 @@ for (const [basis, report] of [
     t.like(groundsJson(judged), { wrongClock: { cause: 'wrongTime' } });
     const proof = encodeProofFile([{ token: scene.read, files: await scene.files() }]);
     for (const file of [proof, await publishedEvidence(scene.tsa)]) {
-      const pool = new EvidencePool(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
+      const pool = new PooledEvidence(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
       pool.add(file);
-      t.regex(pool.judge(scene.read)?.reason.en ?? '', NAMED);
-      t.is(pool.judge(scene.read)?.wrongClockReportedAt, judged.wrongClock?.reported);
+      t.regex(askPool(pool, scene.read)?.reason.en ?? '', NAMED);
+      t.is(askPool(pool, scene.read)?.wrongClockReportedAt, judged.wrongClock?.reported);
     }
   });
 

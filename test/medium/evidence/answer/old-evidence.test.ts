@@ -4,21 +4,19 @@ import test from 'ava';
 import { summariseMoment } from '#evidence/answer/token-verdict.js';
 import { combineAnswers } from '#evidence/answer/several-taas.js';
 import { directorySource, evidenceOfMoment } from '#operations/auditor/evidence/source.js';
-import {
-  describeMoment,
-  judgeMoment,
-  nodeVerifier,
-  verdictOfMoment,
-  type JudgedMoment,
-} from '#verifier/index.js';
+import { nodeVerifier } from '#verifier/index.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
+import { noFacts } from '#evidence/answer/token-facts.js';
 import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { oldEvidenceStories } from '../../../support/evidence/stories/old-evidence-stories.js';
 import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
 import { S } from '../../../support/state-machine/cluster.js';
+import { askAudits, summaryOf } from '../../../support/evidence/asking.js';
 
 function judge({ token, tsa }: Scene, files: readonly Uint8Array[]): JudgedMoment {
-  const judged = judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+  const judged = askAudits(files, { token }, tsa.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   return judged;
 }
@@ -38,15 +36,15 @@ for (const [title, [answer, kind, tell]] of Object.entries(oldEvidenceStories))
     t.like(judged, { answer, mayBeForbidden: true });
     if (kind === 'unproven') {
       t.like(judgeFetched(files, { token: scene.token }, scene.tsa.trust), { answer: 'no' });
-      t.regex(verdictOfMoment(judged).reason.en, /a stop order stood|audit \d+ failed/);
+      t.regex(summaryOf(judged).reason.en, /a stop order stood|audit \d+ failed/);
     }
-    const { reason } = verdictOfMoment(judged);
+    const { reason } = summaryOf(judged);
     for (const { en } of [reason, describeMoment(judged).title])
       t.is(/check again with evidence from/i.test(en), kind === 'premature', en);
   });
 
 test('a premature No names the stop, and the second from which evidence can decide', async (t) => {
-  const verdict = verdictOfMoment(await answerIf('its evidence ends during a stop'));
+  const verdict = summaryOf(await answerIf('its evidence ends during a stop'));
   t.like(verdict, { askAgainAt: made.earliest + 3n * S });
   t.regex(
     verdict.reason.en,
@@ -56,7 +54,7 @@ test('a premature No names the stop, and the second from which evidence can deci
 });
 
 test('after the closing, a premature No leads to the final evidence', async (t) => {
-  const verdict = verdictOfMoment(await answerIf('its bracket is from before the closing of its TAA'));
+  const verdict = summaryOf(await answerIf('its bracket is from before the closing of its TAA'));
   t.like(verdict, { needsFinalEvidence: true, askAgainAt: undefined });
 });
 
@@ -64,11 +62,12 @@ for (const [title, [answer]] of Object.entries(oldEvidenceStories))
   if (/^(its evidence ends|a failure stands)(?!.*expired)/.test(title))
     test(`the Yes of another TAA does not count for a token if ${title}`, async (t) => {
       const other = new Scene().pass(-30, 30).idle(3);
-      const yes = { ...summariseMoment(judge(other, (await other.fetch()).files)), recordedAt: made.latest };
+      const { facts = noFacts, ...verdict } = summariseMoment(judge(other, (await other.fetch()).files));
+      const yes = { ...verdict, recordedAt: made.latest, facts: { ...facts, isRecorded: true } };
       t.is(yes.answer, 'yes');
       const combined = combineAnswers([
-        { taa: { name: 'A', hash: 'a' }, verdict: yes, theft: null },
-        { taa: { name: 'B', hash: 'b' }, verdict: summariseMoment(await answerIf(title)), theft: null },
+        { taa: { name: 'A', hash: 'a' }, verdict: yes, thefts: [] },
+        { taa: { name: 'B', hash: 'b' }, verdict: summariseMoment(await answerIf(title)), thefts: [] },
       ]);
       t.like(combined, { answer, taa: { name: 'B' } });
     });

@@ -7,16 +7,13 @@ import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-to
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
 import { generateKey } from '#platform/pki/signer.js';
-import {
-  describeMoment,
-  encodeProofFile,
-  EvidencePool,
-  judgeMoment,
-  verdictOfMoment,
-} from '#verifier/index.js';
+import { encodeProofFile } from '#verifier/index.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { otherMomentStories } from '../../../support/evidence/stories/other-moment-stories.js';
 import { release, Scene, stop, UNIT } from '../../../support/evidence/stories/token-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
+import { askAudits, summaryOf, askPool } from '../../../support/evidence/asking.js';
 
 const ADVICE = /the TAA's log decides this/i;
 
@@ -25,9 +22,9 @@ for (const [title, [answer, kind, reason, tell]] of Object.entries(otherMomentSt
     const scene = new Scene();
     const files = await tell(scene);
     for (const given of [files, files.toReversed()]) {
-      const judged = judgeMoment(given, { token: scene.token }, scene.tsa.trust, nodeVerifier);
+      const judged = askAudits(given, { token: scene.token }, scene.tsa.trust, nodeVerifier);
       if (!judged.ok) throw new Error(judged.message);
-      for (const { en } of [verdictOfMoment(judged).reason, describeMoment(judged).title]) {
+      for (const { en } of [summaryOf(judged).reason, describeMoment(judged).title]) {
         t.is(judged.answer, answer, en);
         t.regex(en, reason);
         t.is(ADVICE.test(en), kind === 'unproven', en);
@@ -45,7 +42,7 @@ test('a bracket that skips a renewal of the unit asks for its supplement, which 
   release(scene.at(800));
   const { files } = await scene.pass(900).fetch();
   const judge = (given: readonly Uint8Array[]) =>
-    verdictOfMoment(judgeMoment(given, { token: scene.token }, scene.tsa.trust, nodeVerifier));
+    summaryOf(askAudits(given, { token: scene.token }, scene.tsa.trust, nodeVerifier));
   const alone = judge(files.slice(0, 1));
   t.is(alone.answer, 'notShown');
   t.regex(alone.reason.en, /include the supplement/);
@@ -59,9 +56,9 @@ test('a proof file keeps the empty bracket of an idle standby, and so asks for n
     otherMomentStories['one host is stopped, and its standby has been off for nine days'] ?? [];
   const token = readTimeStampToken(scene.token) as TimeStampToken;
   const proof = encodeProofFile([{ token, files: (await tell?.(scene)) ?? [] }]);
-  const pool = new EvidencePool(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
+  const pool = new PooledEvidence(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
   t.true(pool.add(proof).ok);
-  t.like(pool.judge(token), { answer: 'notShown', mayBeForbidden: true, askAgainAt: undefined });
+  t.like(askPool(pool, token), { answer: 'notShown', mayBeForbidden: true, askAgainAt: undefined });
 });
 
 test('a check that has just fetched the bracket says No without a later record', async (t) => {

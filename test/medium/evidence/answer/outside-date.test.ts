@@ -21,6 +21,7 @@ import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { outsideDateStories, poolOf } from '../../../support/evidence/stories/one-history-stories.js';
 import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { askPool } from '../../../support/evidence/asking.js';
 
 const demand = { outsideDateRoots: [first.root] };
 
@@ -30,13 +31,15 @@ for (const [title, [answer, reason, tell]] of Object.entries(outsideDateStories)
     await tell(scene);
     const proof = await proofOf(scene);
     const withoutDemand = poolOf(scene, [proof, ...(await scene.lists())]);
-    const savedAgain = encodeProofFile([{ token: scene.read, files: withoutDemand.partsFor(scene.read) }]);
+    const savedAgain = encodeProofFile([
+      { token: scene.read, files: withoutDemand.answerToken(scene.read, []).parts() },
+    ]);
     for (const file of [proof, savedAgain]) {
-      const verdict = poolOf(scene, [file], demand).judge(scene.read);
+      const verdict = askPool(poolOf(scene, [file], demand), scene.read);
       t.is(verdict?.answer, answer);
       t.regex(verdict?.reason.en ?? '', reason);
     }
-    t.like(withoutDemand.judge(scene.read), {
+    t.like(askPool(withoutDemand, scene.read), {
       answer: answer === 'notShown' ? 'yes' : answer,
       outsideDate: undefined,
     });
@@ -52,7 +55,7 @@ test('an anchor of the true log dates no token that a copy of the cluster record
   const copied = decodeTokenListsFile(await hourlyFileOf(scene));
   const [stamp] = anchorsInNote(decodeTokenListsFile(genuine).checkpoint);
   const checkpoint = (stamp && withAnchorLine(copied.checkpoint, stamp.token)) ?? copied.checkpoint;
-  const judge = (list: Uint8Array) => poolOf(scene, [proof, list], demand).judge(scene.read);
+  const judge = (list: Uint8Array) => askPool(poolOf(scene, [proof, list], demand), scene.read);
   t.like(judge(genuine), { answer: 'notShown', outsideDate: undefined });
   t.regex(
     judge(encodeTokenListsFile({ ...copied, checkpoint }))?.reason.en ?? '',
@@ -68,7 +71,7 @@ test('an hourly file has the first anchor after its hour, also after a change of
   scene.idle(3).tsa.recover(HOUR);
   const files = [await proofOf(scene), await hourlyFileOf(scene)];
   const dateWith = (given: readonly Uint8Array[]) =>
-    poolOf(scene, given, demand).judge(scene.read)?.outsideDate?.time;
+    askPool(poolOf(scene, given, demand), scene.read)?.outsideDate?.time;
   t.is(dateWith([early, ...files.slice(1)]), scene.read.seconds + 90 + 7_200);
   t.is(dateWith(files), scene.read.seconds + 90);
 });
@@ -79,7 +82,7 @@ test('an hourly file has an anchor from within its hour, if the next anchor is m
   for (const after of [MINUTE, 72n * HOUR]) {
     await anchor(scene.tsa, after);
     const files = [early, await hourlyFileOf(scene)];
-    t.like(poolOf(scene, files, demand).judge(scene.read), { outsideDate: { timing: 'inTime' } });
+    t.like(askPool(poolOf(scene, files, demand), scene.read), { outsideDate: { timing: 'inTime' } });
   }
 });
 
@@ -108,7 +111,7 @@ test('a check against a log demands the outside date too', async (t) => {
 test('a proof from before the anchor asks for the hourly file', async (t) => {
   const scene = new RecordingScene(11).recorded();
   const files = [await proofOf(scene), await publishedEvidence(scene.tsa)];
-  t.like(poolOf(scene, files, demand).judge(scene.read), {
+  t.like(askPool(poolOf(scene, files, demand), scene.read), {
     answer: 'notShown',
     missingLists: [`${scene.device}.2026-12-23T00.tokens`],
   });

@@ -9,18 +9,20 @@ import { taiNs } from '#base/time/types.js';
 import { openMomentFile } from '#evidence/moment/files.js';
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
-import { judgeMoment, nodeVerifier, type Answer, type JudgedMoment } from '#verifier/index.js';
+import { nodeVerifier, type Answer } from '#verifier/index.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import type { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { release, Scene, stop, UNIT } from '../../../support/evidence/stories/token-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 import { S } from '../../../support/state-machine/cluster.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 type Files = readonly Uint8Array[];
 
 function judge({ token, tsa }: Scene, files: Files): JudgedMoment {
-  const judged = judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+  const judged = askAudits(files, { token }, tsa.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   return judged;
 }

@@ -3,12 +3,15 @@
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
-import { describeMoment, EvidencePool, type JudgedMoment } from '#verifier/index.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { MS } from '../../../support/state-machine/cluster.js';
 import { made, unitKey } from '../../../support/evidence/stories/answer-stories.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { GATE, RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { faultsOfLog } from '../../../support/evidence/stories/wrong-clock-story.js';
+import { askPool } from '../../../support/evidence/asking.js';
 
 const AHEAD = { ...GATE, probedOffset: { low: 295n * MS, high: 305n * MS } };
 
@@ -40,8 +43,8 @@ for (const [reportedAt, accuracyMs, isDisproved] of [
     if (!isDisproved) return;
     t.true(judged.moment.earliest <= made.earliest - 300n * MS);
     const file = await publishedEvidence(tsa);
-    const pool = new EvidencePool(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now));
-    t.like(pool.judge(scene.read, scene.token, [file]), { answer: 'yes', isAccuracyDisproved: true });
+    const pool = new PooledEvidence(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now));
+    t.like(askPool(pool, scene.read, [file]), { answer: 'yes', isAccuracyDisproved: true });
   });
 
 test('a cluster at version 9 refuses readings that state what probes found, as its older programs do', (t) => {

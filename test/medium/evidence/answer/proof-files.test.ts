@@ -10,7 +10,6 @@ import { HOUR, taiNs } from '#base/time/types.js';
 import { decodeCoverageStatement, encodeCoverageStatement } from '#evidence/coverage/statement.js';
 import {
   encodeProofFile,
-  EvidencePool,
   nodeVerifier,
   readTimeStampToken,
   trustOfGenesis,
@@ -19,6 +18,7 @@ import {
 } from '#verifier/index.js';
 import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
 import { decodeProofFile } from '#evidence/proof/file.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactlOnFirstDay as taactl } from '../../../support/today.js';
@@ -29,15 +29,16 @@ import { fixture } from '../../../support/evidence/fixtures.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
+import { askPool } from '../../../support/evidence/asking.js';
 
 const proofOf = async (scene: RecordingScene): Promise<Uint8Array> =>
   encodeProofFile([{ token: scene.read, files: await scene.files() }]);
 
-function poolOf({ tsa }: RecordingScene, ...files: readonly Uint8Array[]): EvidencePool {
-  const pool = new EvidencePool(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now));
+function poolOf({ tsa }: RecordingScene, ...files: readonly Uint8Array[]): PooledEvidence {
+  const pool = new PooledEvidence(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now));
   for (const file of files) {
     const added = pool.add(file);
-    if (!added.ok) throw new Error(added.message);
+    if (!added.ok) throw new Error(added.reason.code);
   }
   return pool;
 }
@@ -45,11 +46,11 @@ function poolOf({ tsa }: RecordingScene, ...files: readonly Uint8Array[]): Evide
 /** The answer, which must be the same in both orders of the files, and from a proof that is saved from them. */
 function answerOf(scene: RecordingScene, ...files: readonly Uint8Array[]): string {
   const pool = poolOf(scene, ...files);
-  const saved = encodeProofFile([{ token: scene.read, files: pool.partsFor(scene.read) }]);
+  const saved = encodeProofFile([{ token: scene.read, files: pool.answerToken(scene.read, []).parts() }]);
   const verdicts = [
-    pool.judge(scene.read),
-    poolOf(scene).judge(scene.read, scene.token, files.toReversed()),
-    poolOf(scene, saved).judge(scene.read),
+    askPool(pool, scene.read),
+    askPool(poolOf(scene), scene.read, files.toReversed()),
+    askPool(poolOf(scene, saved), scene.read),
   ];
   const answers = [...new Set(verdicts.map((verdict) => `${verdict?.answer}: ${verdict?.reason.en}`))];
   if (answers.length > 1) throw new Error(`the answers differ: ${answers.join(' / ')}`);
@@ -80,7 +81,7 @@ test('a Yes names the theft of its key, from a bracket and from a statement, unt
   const early = await proofOf(scene);
   const verdicts = async () =>
     [[await publishedEvidence(tsa), early], [await proofOf(scene)]].map((files) =>
-      poolOf(scene, ...files).judge(scene.read),
+      askPool(poolOf(scene, ...files), scene.read),
     );
   scene.reportStolenUnit();
   const { id, reported } = tsa.cluster.stateMachine.doubts().doubts[0] ?? t.fail();
@@ -100,9 +101,9 @@ test('a doubt in the proof of another document counts until a newer file withdra
   ]);
   for (const clean of [proof, evidence]) t.regex(answerOf(scene, clean, other), /^inDoubt/);
   const pool = poolOf(scene);
-  t.like(pool.addDoubtsOf(other), { ok: true });
-  t.is(pool.judge(scene.read), null);
-  t.like(pool.judge(scene.read, scene.token, [proof]), { answer: 'inDoubt' });
+  t.like(pool.openProof(other), { ok: true });
+  t.is(askPool(pool, scene.read), null);
+  t.like(askPool(pool, scene.read, [proof]), { answer: 'inDoubt' });
   tsa.order({
     command: 'withdrawDoubt',
     doubt: tsa.cluster.stateMachine.doubts().doubts[0]?.id ?? 0,
@@ -159,7 +160,12 @@ test('proofs from before and after a recovery add up, and keep a doubt that it l
 test('a verdict names the hourly file that it lacks, also beside a proof that was saved before the record', async (t) => {
   const scene = new RecordingScene().unrecorded();
   const early = encodeProofFile([
-    { token: scene.read, files: poolOf(scene).partsFor(scene.read, scene.token, await scene.files()) },
+    {
+      token: scene.read,
+      files: poolOf(scene)
+        .answerToken(scene.read, await scene.files())
+        .parts(),
+    },
   ]);
   scene.at(40).recordTokens([scene.token]);
   const evidence = await publishedEvidence(scene.tsa);
@@ -169,7 +175,7 @@ test('a verdict names the hourly file that it lacks, also beside a proof that wa
   );
   t.regex(answerOf(scene, evidence, ...ofOtherHour), /^notShown: the list .* is not given/);
   for (const files of [[evidence], [evidence, early]]) {
-    t.like(poolOf(scene, ...files).judge(scene.read), {
+    t.like(askPool(poolOf(scene, ...files), scene.read), {
       missingLists: [`${scene.device}.2026-12-23T00.tokens`],
     });
     t.regex(answerOf(scene, ...files, ...lists), /^yes/);
@@ -182,13 +188,17 @@ test('a proof holds one day and one list, and does not grow when it is saved aga
   const evidence = await publishedEvidence(scene.idle(5).tsa);
   const lists = await scene.lists();
   const parts = poolOf(scene, evidence, ...lists)
-    .partsFor(scene.read)
+    .answerToken(scene.read, [])
+    .parts()
     .map((part) => decode(part) as CborMap);
   const count = (key: string): number => parts.flatMap((part) => part.get(key) ?? []).length;
   t.deepEqual([count('days'), count('records')], [1, 1]);
   const first = await proofOf(scene);
   const second = await proofOf(scene.idle(1));
-  t.is(poolOf(scene, first, second).partsFor(scene.read).length, decodeProofFile(first).files.length);
+  t.is(
+    poolOf(scene, first, second).answerToken(scene.read, []).parts().length,
+    decodeProofFile(first).files.length,
+  );
 });
 
 test('a proof stores a shared file once, and a renewal for one token keeps the files of the others', (t) => {
@@ -216,7 +226,7 @@ test('a damaged proof never gives Yes, Altered or "not on record"', async (t) =>
     const at = Buffer.from(file).indexOf('path') + 12;
     for (const damaged of [file.with(at, (file[at] ?? 0) ^ 1), file.subarray(0, -1)]) {
       const proof = encodeProofFile([{ token: scene.read, files: files.with(i, damaged) }]);
-      const verdict = poolOf(scene).judge(scene.read, scene.token, [proof]);
+      const verdict = askPool(poolOf(scene), scene.read, [proof]);
       t.regex(`${verdict?.answer}: ${verdict?.reason.en}`, /^notShown: the evidence does not verify/);
       t.notRegex(verdict?.reason.ja ?? '', /[a-z]{3} [a-z]{3}/);
     }
@@ -228,7 +238,7 @@ test('a proof cannot bring its own genesis, and is refused under another', async
   const proof = await proofOf(scene);
   const genesis = scene.tsa.genesisFile;
   const trust = trustOfGenesis(verifyGenesis(golden('genesis.cbor'), nodeVerifier).genesis);
-  t.like(new EvidencePool(trust, nodeVerifier, made.latest).add(proof), { code: 'EVIDENCE_NOT_PROVEN' });
+  t.like(new PooledEvidence(trust, nodeVerifier, made.latest).add(proof), { code: 'EVIDENCE_NOT_PROVEN' });
   for (const file of [
     encodeProofFile([{ token: scene.read, files: [genesis] }]),
     encode(new Map(decode(proof) as CborMap).set('genesis', genesis)),
@@ -257,8 +267,8 @@ test('the golden proof, and the golden evidence file with its list, give the rec
   const trust = trustOfGenesis(verifyGenesis(golden('genesis.cbor'), nodeVerifier).genesis);
   const token = readTimeStampToken(golden('token.tst')) as TimeStampToken;
   for (const names of [['token.proof'], ['tsa.evidence', 'hour.tokens']]) {
-    const pool = new EvidencePool(trust, nodeVerifier, taiNs(made.latest + 7n * DAY));
-    t.like(pool.judge(token, undefined, names.map(golden)), { answer: 'yes', basis: 'recorded' });
+    const pool = new PooledEvidence(trust, nodeVerifier, taiNs(made.latest + 7n * DAY));
+    t.like(askPool(pool, token, names.map(golden)), { answer: 'yes', basis: 'recorded' });
   }
   t.deepEqual(
     encodeProofFile([{ token, files: decodeProofFile(golden('token.proof')).files }]),

@@ -1,21 +1,17 @@
 /** A provisional answer about a token names the answer that it will become. */
 
 import test from 'ava';
-import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { taiNs } from '#base/time/types.js';
 import { asProvisional, summariseMoment } from '#evidence/answer/token-verdict.js';
-import {
-  describeMoment,
-  judgeMoment,
-  nodeVerifier,
-  verdictOfMoment,
-  type JudgedMoment,
-} from '#verifier/index.js';
+import { nodeVerifier } from '#verifier/index.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { bracketOf } from '../../../support/evidence/stories/answer-stories.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
 import { S } from '../../../support/state-machine/cluster.js';
+import { withWords, askAudits, summaryOf } from '../../../support/evidence/asking.js';
 
 const answerOf = async (scene: Scene): Promise<JudgedMoment> => (await scene.fetch()).joint as JudgedMoment;
 
@@ -49,8 +45,8 @@ for (const [token, sceneOf, prospect, en, ja] of [
     const final = await answerOf(scene.idle(3));
     const { title } = describeMoment(final);
     t.true(title.en.startsWith(`${en}:`) && !title.en.includes('become'), title.en);
-    const held = wordVerdict(asProvisional(summariseMoment(final), [{ code: 'AWAIT_QUORUM' }]));
-    for (const reason of [verdictOfMoment(early).reason, describeMoment(early).title, held.reason])
+    const held = withWords(asProvisional(summariseMoment(final), [{ code: 'AWAIT_QUORUM' }]));
+    for (const reason of [summaryOf(early).reason, describeMoment(early).title, held.reason])
       t.true(reason.en.includes(prospect) && reason.ja.includes(`「${ja}」`), reason.en);
   });
 
@@ -60,8 +56,8 @@ test('an answer that rests on audits from before version 6 names no prospect, be
   tsa.wait(60n * S);
   tsa.audit();
   const at = { earliest: time, latest: time };
-  const judged = judgeMoment([await bracketOf(tsa, at)], { at }, tsa.trust, nodeVerifier) as JudgedMoment;
+  const judged = askAudits([await bracketOf(tsa, at)], { at }, tsa.trust, nodeVerifier) as JudgedMoment;
   t.like(judged, { answer: 'provisional' });
   t.true(judged.missing.includes('settlement'));
-  t.notRegex(verdictOfMoment(judged).reason.en, /become/);
+  t.notRegex(summaryOf(judged).reason.en, /become/);
 });

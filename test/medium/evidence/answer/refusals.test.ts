@@ -6,7 +6,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { encodeDoubtsFile } from '#evidence/doubts/file.js';
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
-import { judgeMoment, leafHash, nodeHash, verifyDoubts } from '#verifier/index.js';
+import { leafHash, nodeHash, verifyDoubts } from '#verifier/index.js';
 import { AuditedDevice, instant } from '../../../support/evidence/audited-device.js';
 import { note, trust } from '../../../support/evidence/stories/certificate-stories.js';
 import { text } from '../../../support/evidence/random.js';
@@ -14,9 +14,10 @@ import { RecordingScene } from '../../../support/evidence/stories/recording-stor
 import { statement } from '../../../support/evidence/statement-fixture.js';
 import { sceneOf, type Scene } from '../../../support/evidence/stories/token-stories.js';
 import { S } from '../../../support/state-machine/cluster.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
-const judgeToken = (scene: Scene, files: readonly Uint8Array[]): ReturnType<typeof judgeMoment> =>
-  judgeMoment(files, { token: scene.token }, scene.tsa.trust, nodeVerifier);
+const judgeToken = (scene: Scene, files: readonly Uint8Array[]): ReturnType<typeof askAudits> =>
+  askAudits(files, { token: scene.token }, scene.tsa.trust, nodeVerifier);
 
 const signerGaps = [
   ['the unit was added within the accuracy', 'REGISTRATION_UNCLEAR'],
@@ -56,7 +57,7 @@ test('two audits are refused if their numbers lie further apart than their recor
     tsa.audit();
     const between = instant(first + 30n * S);
     const bracket = await bracketFromLog(tsa.log(), tsa.device, between.at);
-    return judgeMoment([bracket], between, tsa.trust, nodeVerifier);
+    return askAudits([bracket], between, tsa.trust, nodeVerifier);
   };
   t.like(await judgeWithSkipped(0), { ok: true });
   t.like(await judgeWithSkipped(1_000), { ok: false, codes: ['SEQUENCE_GAP'] });

@@ -20,7 +20,8 @@ import type { Interlock } from '#evidence/moment/rules/interlock.js';
 import { applyRules } from '#evidence/moment/rules/rule.js';
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { generateKey } from '#platform/pki/signer.js';
-import { judgeMoment, nodeVerifier, type JudgedMoment } from '#verifier/index.js';
+import { nodeVerifier } from '#verifier/index.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import type { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import { decidingRule, makerFactsOf, namesOf } from '../../../support/evidence/rules.js';
@@ -30,6 +31,7 @@ import { release, stop, UNIT } from '../../../support/evidence/stories/token-sto
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { TokenAuditedDevice } from '../../../support/state-machine/token-device.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 type Files = readonly Uint8Array[];
 /** @returns the evidence */
@@ -57,7 +59,7 @@ const fromLogFor = (rule: string, files: Files) => (RULES_FROM_LOG.includes(rule
 const judge = ({ token, tsa }: RecordingScene, files: Files, rule: string) =>
   RULES_FROM_LOG.includes(rule)
     ? judgeFetched(files, { token }, tsa.trust)
-    : judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+    : askAudits(files, { token }, tsa.trust, nodeVerifier);
 
 function partnerAuditedAt(second: number, scene: RecordingScene): AuditedDevice {
   const partner = scene.partner();

@@ -1,7 +1,8 @@
 /** A restriction gives No only from the latest time at which it can have begun. */
 
 import test from 'ava';
-import { describeMoment, judgeMoment, nodeVerifier } from '#verifier/index.js';
+import { nodeVerifier } from '#verifier/index.js';
+import { describeMoment } from '#evidence/messages/answers.js';
 import { compareWithPython } from '../../../support/answers/python.js';
 import { emptySummary } from '../../../support/answers/summary.js';
 import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
@@ -9,6 +10,7 @@ import { hasPython } from '../../../support/evidence/second-verifier.js';
 import { standingTimeStories } from '../../../support/evidence/stories/standing-time-stories.js';
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
 import { S } from '../../../support/state-machine/cluster.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 for (const [title, [answer, reason, tell]] of Object.entries(standingTimeStories))
   test(`around a standing time, a token gets ${answer} if ${title}`, async (t) => {
@@ -16,7 +18,7 @@ for (const [title, [answer, reason, tell]] of Object.entries(standingTimeStories
     tell(scene);
     const { files } = await scene.idle(4).fetch();
     const { token, tsa } = scene;
-    const judged = judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+    const judged = askAudits(files, { token }, tsa.trust, nodeVerifier);
     t.like(judged, { answer });
     t.like(judgeFetched(files, { token }, tsa.trust), { answer });
     if (judged.ok) t.regex(JSON.stringify(describeMoment(judged)), reason);
@@ -35,6 +37,6 @@ test('an older checkpoint shows by when a stop in an outage had begun', async (t
   tsa.wait(10n * S);
   const early = (await scene.fetch()).files;
   const { files } = await scene.idle(4).fetch();
-  t.like(judgeMoment(files, { token }, tsa.trust, nodeVerifier), { answer: 'notShown' });
-  t.like(judgeMoment([...early, ...files], { token }, tsa.trust, nodeVerifier), { answer: 'no' });
+  t.like(askAudits(files, { token }, tsa.trust, nodeVerifier), { answer: 'notShown' });
+  t.like(askAudits([...early, ...files], { token }, tsa.trust, nodeVerifier), { answer: 'no' });
 });

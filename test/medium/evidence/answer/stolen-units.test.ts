@@ -12,7 +12,6 @@ import { lostReports } from '#operations/procedures/recovery/lost-reports.js';
 import { DAY, HOUR, taiNs } from '#base/time/types.js';
 import { doubtLines, missingLines } from '#evidence/messages/details/findings.js';
 import type { Asked } from '#evidence/moment/index.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import {
   audited,
   bracketOf,
@@ -26,9 +25,10 @@ import {
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { makeToken } from '../../../support/evidence/token-maker.js';
 import { WrongClockStory } from '../../../support/evidence/stories/wrong-clock-story.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 async function judge(tsa: AuditedDevice, asked: Asked = { token }) {
-  const judged = judgeMoment([await bracketOf(tsa), await tsa.doubtsFile()], asked, tsa.trust, nodeVerifier);
+  const judged = askAudits([await bracketOf(tsa), await tsa.doubtsFile()], asked, tsa.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   return judged;
 }

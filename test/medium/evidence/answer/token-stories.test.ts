@@ -6,16 +6,11 @@ import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { hexOf } from '#base/bytes.js';
 import { taiNs } from '#base/time/types.js';
-import {
-  decodeSupplement,
-  describeMoment,
-  judgeMoment,
-  trustOfGenesis,
-  verifyGenesis,
-  type JudgedMoment,
-} from '#verifier/index.js';
+import { decodeSupplement, trustOfGenesis, verifyGenesis } from '#verifier/index.js';
 import { openMomentFile } from '#evidence/moment/files.js';
 import { encodeSupplement } from '#evidence/moment/supplement.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { made, reportClockFault } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
@@ -26,6 +21,7 @@ import {
   storiesOfFailedAudits,
   tokenStories,
 } from '../../../support/evidence/stories/token-stories.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 /** The same signatures are verified for many subsets of the evidence. */
 const results = new Map<string, boolean>();
@@ -40,7 +36,7 @@ const verifier: SignatureVerifier = {
 };
 
 const tryJudge = ({ token, tsa }: Scene, files: readonly Uint8Array[]) =>
-  judgeMoment(files, { token }, tsa.trust, verifier);
+  askAudits(files, { token }, tsa.trust, verifier);
 
 function judge(scene: Scene, files: readonly Uint8Array[]): JudgedMoment {
   const judged = tryJudge(scene, files);
@@ -132,7 +128,7 @@ test('the golden supplement verifies, and has one encoding', (t) => {
   const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(`formats/${name}.cbor`)));
   const trust = trustOfGenesis(verifyGenesis(golden('supplement-genesis'), nodeVerifier).genesis);
   t.deepEqual(encodeSupplement(decodeSupplement(golden('supplement'))), golden('supplement'));
-  t.like(judgeMoment([golden('supplement')], { at: made }, trust, nodeVerifier), {
+  t.like(askAudits([golden('supplement')], { at: made }, trust, nodeVerifier), {
     issuing: { permitted: true, settled: true },
   });
 });

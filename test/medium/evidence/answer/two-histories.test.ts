@@ -18,6 +18,7 @@ import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { doubt, forked, forkStories, poolOf } from '../../../support/evidence/stories/one-history-stories.js';
 import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { askPool } from '../../../support/evidence/asking.js';
 
 const NAMED = /contradict each other about doubt \d+/;
 
@@ -25,10 +26,10 @@ for (const [title, [answer, isContradiction, fork]] of Object.entries(forkStorie
   test(`a later doubts file that ${title} gives ${answer}, ${isContradiction ? 'and the contradiction is named' : 'and is no contradiction'}`, async (t) => {
     const { scene, proof, later } = await forked(fork);
     const saved = encodeProofFile([
-      { token: scene.read, files: poolOf(scene, [proof, later]).partsFor(scene.read) },
+      { token: scene.read, files: poolOf(scene, [proof, later]).answerToken(scene.read, []).parts() },
     ]);
     for (const files of [[proof, later], [later, proof], [saved]]) {
-      const verdict = poolOf(scene, files).judge(scene.read);
+      const verdict = askPool(poolOf(scene, files), scene.read);
       t.is(verdict?.answer, answer);
       t.is(NAMED.test(verdict?.reason.en ?? ''), isContradiction);
     }
@@ -37,15 +38,15 @@ for (const [title, [answer, isContradiction, fork]] of Object.entries(forkStorie
 test('a contradiction is named in an answer from public evidence, and in the answer of another TAA', async (t) => {
   const { scene, proof } = await forked({ original: [doubt] });
   const pool = poolOf(scene, [await publishedEvidence(scene.tsa), ...(await scene.lists())]);
-  const sound = pool.judge(scene.read);
-  pool.addDoubtsOf(proof);
-  const verdict = pool.judge(scene.read);
+  const sound = askPool(pool, scene.read);
+  pool.openProof(proof);
+  const verdict = askPool(pool, scene.read);
   t.deepEqual([sound?.answer, verdict?.answer], ['yes', 'inDoubt']);
   t.regex(verdict?.reason.en ?? '', NAMED);
   const answers = [[], contradictionReasons(verdict?.contradiction)].map((reasons, i) => ({
     taa: { name: `taa${i}`, hash: '' },
     verdict: bareVerdict('yes', reasons),
-    theft: null,
+    thefts: [],
   }));
   t.regex(asClauses(combineAnswers(answers)?.reasons ?? [], 'holder').en, /taa1, two lists of doubts/);
 });

@@ -8,18 +8,11 @@ import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { taiNs } from '#base/time/types.js';
-import {
-  describeCertificate,
-  describeMoment,
-  judgeCertificate,
-  judgeMoment,
-  nodeVerifier,
-  verifyCertificateBundle,
-  type Asked,
-  type JudgedMoment,
-} from '#verifier/index.js';
+import { nodeVerifier, verifyCertificateBundle } from '#verifier/index.js';
 import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { describeCertificate, describeMoment } from '#evidence/messages/answers.js';
+import type { Asked, JudgedMoment } from '#evidence/moment/index.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { DAY, instant } from '../../../support/evidence/audited-device.js';
 import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
@@ -30,13 +23,14 @@ import {
   stealUnit,
   TokenStory,
 } from '../../../support/evidence/stories/token-audit-stories.js';
+import { askCertificate, askAudits } from '../../../support/evidence/asking.js';
 
 function judge(
   story: TokenStory,
   files: readonly Uint8Array[],
   asked: Asked = instant(story.moment),
 ): JudgedMoment {
-  const judged = judgeMoment(files, asked, story.source.trust, nodeVerifier);
+  const judged = askAudits(files, asked, story.source.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   return judged;
 }
@@ -201,7 +195,7 @@ test('a certificate by token says that there is no interlock, also in verify.htm
   const receipt = await receiptFromLog(source.log(), tsa.device, 1);
   const [, doubts] = await story.evidence();
   const audit = verifyCertificateBundle(null, receipt, source.trust, nodeVerifier);
-  const judged = audit.ok ? judgeCertificate(audit, [doubts], source.trust, nodeVerifier) : audit;
+  const judged = audit.ok ? askCertificate(audit, [doubts], source.trust, nodeVerifier) : audit;
   if (!judged.ok) throw new Error(judged.message);
   t.regex(describeCertificate(judged).title.en, /^Yes, by spot checks: the certificate is genuine/);
   const files = [source.genesisFile, receipt, doubts].map(recogniseOnPage);

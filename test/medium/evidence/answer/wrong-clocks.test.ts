@@ -19,7 +19,6 @@ import { doubtsAfter } from '#evidence/doubts/causes.js';
 import { NO_DOUBTS } from '#evidence/doubts/known-doubts.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { runOf, S, START } from '../../../support/state-machine/cluster.js';
 import { audited, bracketOf, made, token } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
@@ -30,11 +29,12 @@ import {
   reportWrongProbe,
   WrongClockStory,
 } from '../../../support/evidence/stories/wrong-clock-story.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 const YES = 'yesWithoutInterlock';
 
 async function answerOf(tsa: AuditedDevice): Promise<string> {
-  const judged = judgeMoment(
+  const judged = askAudits(
     [await bracketOf(tsa), await tsa.doubtsFile()],
     { token },
     tsa.trust,

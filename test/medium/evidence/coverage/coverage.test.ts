@@ -11,7 +11,6 @@ import { DAY, durNs, MINUTE, NS_PER_S as S, taiNs } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { encodeWithinLimit } from '#reporting/reports/coverage/derive.js';
 import { decodeEvidenceFile, encodeEvidenceFile, type EvidenceFile } from '#evidence/coverage/file.js';
-import { evidenceJudge } from '#verifier/entry/judges.js';
 import {
   dayOf,
   decodeCoverageStatement,
@@ -21,6 +20,7 @@ import {
 } from '#evidence/coverage/statement.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import {
   dueStatements,
@@ -57,13 +57,14 @@ function story(version?: number) {
     options: TokenOptions = {},
     signer = key,
   ): string => {
-    const evidence = evidenceJudge(file, tsa.trust, nodeVerifier, taiNs(tsa.cluster.now));
-    if (!evidence.ok) return evidence.code;
+    const pool = new PooledEvidence(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now));
+    const added = pool.add(file);
+    if (!added.ok) return added.code;
     const tokens = times.map((seconds) =>
       makeToken(signer, { accuracySeconds: 1, genTime: genTime(seconds), ...options }),
     );
     return tokens
-      .map((token) => evidence.judge(readTimeStampToken(token) as TimeStampToken)?.answer ?? 'unknown')
+      .map((token) => pool.verdictFor(readTimeStampToken(token) as TimeStampToken)?.answer ?? 'unknown')
       .join(' ');
   };
   return { tsa, at, goTo, genTime, audit, answers };
@@ -307,11 +308,7 @@ test('the golden evidence file gives its token a Yes', (t) => {
   const golden = (name: string) => new Uint8Array(readFileSync(fixture(`formats/coverage/${name}`)));
   const token = readTimeStampToken(golden('token.tst')) as TimeStampToken;
   const trust = trustOfGenesis(verifyGenesis(golden('genesis.cbor'), nodeVerifier).genesis);
-  const evidence = evidenceJudge(
-    golden('tsa.evidence'),
-    trust,
-    nodeVerifier,
-    taiNs(token.made.latest + 4n * DAY),
-  );
-  t.like(evidence.ok && evidence.judge(token), { answer: 'yes', tsa: 'Test TSU' });
+  const pool = new PooledEvidence(trust, nodeVerifier, taiNs(token.made.latest + 4n * DAY));
+  pool.add(golden('tsa.evidence'));
+  t.like(pool.verdictFor(token), { answer: 'yes', tsa: 'Test TSU' });
 });

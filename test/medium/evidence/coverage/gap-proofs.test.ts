@@ -20,6 +20,7 @@ import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';
 import { GATE, RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 import { stop, UNIT } from '../../../support/evidence/stories/token-stories.js';
+import { askPool } from '../../../support/evidence/asking.js';
 
 const doubtAbout = (node: string) => (scene: RecordingScene) =>
   scene.recorded().tsa.order({ command: 'addDoubt', node, since: null, until: made.latest, reason: 'found' });
@@ -59,7 +60,7 @@ for (const [title, [ofPublic, ofCluster, tell]] of Object.entries(stories))
     const published = [evidence, ...(await scene.lists())];
     const { proofs } = await gapProofsOf(scene.tsa, evidence);
     const judge = (files: readonly Uint8Array[]) =>
-      poolOf(scene, files, { outsideDateRoots: [first.root] }).judge(scene.read);
+      askPool(poolOf(scene, files, { outsideDateRoots: [first.root] }), scene.read);
     t.like((await scene.fetch()).joint, { answer: ofCluster });
     t.like(judge(published), { answer: ofPublic });
     t.regex(judge(published)?.reason.en ?? '', /NAME\.gaps\.proof.* archive, because the TAA has closed/);
@@ -160,6 +161,6 @@ test("the list of a device that joins the group only later puts no token of the 
     ...(await scene.fetch(other.device)).files,
     ...(await scene.lists([other])),
   ];
-  const verdict = poolOf(scene, [encodeProofFile([{ token: scene.read, files }])]).judge(scene.read);
+  const verdict = askPool(poolOf(scene, [encodeProofFile([{ token: scene.read, files }])]), scene.read);
   t.regex(verdict?.reason.en ?? '', /the token is not on record/);
 });

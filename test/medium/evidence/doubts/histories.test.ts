@@ -54,7 +54,7 @@ for (const [what, doubt, doubts, isContradiction] of ofOneHistory)
     const files = [earlier(doubt), later(...doubts)];
     const contradiction = { device: 'd-1', doubt: 7, earlierLeaf: 10, laterLeaf: 20 };
     for (const merged of [mergeDoubts(files), mergeDoubts(files.toReversed())]) {
-      t.deepEqual(merged?.doubts, isContradiction ? [...doubts, doubt] : doubts);
+      t.deepEqual(merged?.doubts, isContradiction ? [...doubts, { ...doubt, keptIn: null }] : doubts);
       t.deepEqual(merged?.contradiction, isContradiction ? contradiction : undefined);
     }
   });
@@ -77,7 +77,7 @@ const acrossRecovery: readonly (readonly [string, Doubt, Doubt[], isKept: boolea
 for (const [what, doubt, doubts, isKept] of acrossRecovery)
   test(`a doubt from before a recovery is ${isKept ? '' : 'not '}added if the recovered log ${what}`, (t) => {
     const merged = mergeDoubts([earlier(doubt), recovered(...doubts)]);
-    t.deepEqual(merged?.doubts, [loss, ...doubts, ...(isKept ? [doubt] : [])]);
+    t.deepEqual(merged?.doubts, [loss, ...doubts, ...(isKept ? [{ ...doubt, keptIn: null }] : [])]);
     t.is(merged?.contradiction, undefined);
   });
 

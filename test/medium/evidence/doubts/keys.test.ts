@@ -10,13 +10,13 @@ import { countOf, doubtCapUsage } from '#evidence/doubts/caps.js';
 import { lacksClockHistory } from '#evidence/doubts/known-doubts.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { isFinalYes, omissions } from '../../../support/answers/evidence.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import { joinedBehind, KeyStory, replacedWhileAhead } from '../../../support/evidence/stories/key-story.js';
 import { faultsOfLog, recordsWith, restart } from '../../../support/evidence/stories/wrong-clock-story.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 const idsOf = (...hosts: readonly { readonly device: string }[]) => hosts.map(({ device }) => device).sort();
 
@@ -112,7 +112,7 @@ test('a token in doubt gets no final Yes from the evidence of the key’s previo
   const earlier = (await story.evidenceOf(85, story.tsa)).files;
   for (const given of [files, earlier])
     for (const [what, rest] of [['nothing', given] as const, ...omissions(given, new Prng(1))])
-      t.false(isFinalYes(judgeMoment(rest, { token }, story.source.trust, nodeVerifier)), `without ${what}`);
+      t.false(isFinalYes(askAudits(rest, { token }, story.source.trust, nodeVerifier)), `without ${what}`);
 });
 
 test('the tokens of a host that ran ahead stay in doubt when a sound host takes over its unit', async (t) => {

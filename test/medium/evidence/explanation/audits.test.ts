@@ -4,14 +4,17 @@ import test from 'ava';
 import { NS_PER_S } from '#base/time/types.js';
 import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
-import { describeMoment, judgeMoment, nodeVerifier, type JudgedMoment } from '#verifier/index.js';
+import { nodeVerifier } from '#verifier/index.js';
 import { SINCE } from '../../../support/evidence/stories/answer-stories.js';
 import { Scene, UNIT } from '../../../support/evidence/stories/token-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 function judge({ tsa, token }: Scene, files: readonly Uint8Array[]): JudgedMoment {
-  const judged = judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+  const judged = askAudits(files, { token }, tsa.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   return judged;
 }

@@ -2,15 +2,18 @@
 
 import test from 'ava';
 import { NS_PER_S, taiNs } from '#base/time/types.js';
-import { describeMoment, judgeMoment, nodeVerifier, type JudgedMoment } from '#verifier/index.js';
+import { nodeVerifier } from '#verifier/index.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { made, thefts } from '../../../support/evidence/stories/answer-stories.js';
 import { GATE, NO_GATE, RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 const secondsAfterToken = (seconds: bigint) => taiNs(made.earliest + seconds * NS_PER_S);
 
 async function judgeLater(scene: RecordingScene): Promise<JudgedMoment> {
   const files = await scene.idle(3).files();
-  const judged = judgeMoment(files, { token: scene.token }, scene.tsa.trust, nodeVerifier);
+  const judged = askAudits(files, { token: scene.token }, scene.tsa.trust, nodeVerifier);
   if (!judged.ok) throw new Error(judged.message);
   return judged;
 }

@@ -7,13 +7,14 @@ import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
-import { EvidencePool } from '#verifier/entry/judges.js';
 import { readTimeStampToken, readUnitCertificate, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { readTimeStampResponse, withoutCertificates } from '#evidence/token/response.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { publishedTsas } from '../../../support/evidence/published-tsas.js';
 import { requestFor } from '../../../support/verifier/documents/documents.js';
+import { askPool } from '../../../support/evidence/asking.js';
 
 const TSAS = 6;
 const request = requestFor(bytesOf('an invoice'));
@@ -23,11 +24,11 @@ async function setUp() {
   const { tsas, genesis, evidence } = published;
   const verifier = { verify: mock.fn(nodeVerifier.verify.bind(nodeVerifier)) };
   const trust = trustOfGenesis(verifyGenesis(genesis, nodeVerifier).genesis);
-  const pool = new EvidencePool(trust, verifier, () => taiNs(tsas[0]?.cluster.now ?? 0n));
+  const pool = new PooledEvidence(trust, verifier, () => taiNs(tsas[0]?.cluster.now ?? 0n));
   for (const file of evidence) pool.add(file);
   const judge = (bytes: Uint8Array) => {
     verifier.verify.mock.resetCalls();
-    const verdict = pool.judge(readTimeStampToken(bytes) as TimeStampToken);
+    const verdict = askPool(pool, readTimeStampToken(bytes) as TimeStampToken);
     const { answer = null, device = null } = verdict ?? {};
     return { answer, device, verifications: verifier.verify.mock.callCount() };
   };

@@ -5,22 +5,23 @@ import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
-import { EvidencePool } from '#verifier/entry/judges.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { manyRecordedTokens } from '../../../support/evidence/stories/many-tokens.js';
+import { askPool } from '../../../support/evidence/asking.js';
 
 async function setUp(verifier: SignatureVerifier = nodeVerifier) {
   const { scene, stamps, files } = await manyRecordedTokens(2);
   const [first, second] = stamps.map(({ token }) => token) as [TimeStampToken, TimeStampToken];
   const now = taiNs(scene.tsa.cluster.now);
-  const pool = new EvidencePool(scene.tsa.trust, verifier, now);
+  const pool = new PooledEvidence(scene.tsa.trust, verifier, now);
   const proofOf = (token: TimeStampToken) => encodeProofFile([{ token, files }]);
   return { scene, files, first, second, now, pool, proofOf };
 }
 
 /** Each source that the pool judges the token by has to look at its signer. */
-function looksAtSigner(pool: EvidencePool, token: TimeStampToken): number {
+function looksAtSigner(pool: PooledEvidence, token: TimeStampToken): number {
   let looks = 0;
   const watched = {
     ...token,
@@ -29,7 +30,7 @@ function looksAtSigner(pool: EvidencePool, token: TimeStampToken): number {
       return token.signer;
     },
   };
-  if (pool.judge(watched)?.answer !== 'yes') throw new Error('the token gets no Yes');
+  if (askPool(pool, watched)?.answer !== 'yes') throw new Error('the token gets no Yes');
   return looks;
 }
 
@@ -61,11 +62,11 @@ test('a proof that is added to a pool or to its fork stays out of the other', as
   const earlier = pool.forkAt(now);
   const other = pool.forkAt(now);
   other.add(proofOf(second));
-  t.is(pool.judge(second), null);
+  t.is(askPool(pool, second), null);
   pool.add(proofOf(second));
-  t.is(earlier.judge(second), null);
-  t.is(earlier.forkAt(now).judge(first)?.answer, 'yes');
-  t.is(other.forkAt(now).judge(second)?.answer, 'yes');
+  t.is(askPool(earlier, second), null);
+  t.is(askPool(earlier.forkAt(now), first)?.answer, 'yes');
+  t.is(askPool(other.forkAt(now), second)?.answer, 'yes');
 });
 
 test('a pool without the evidence of another knows none of its files, and verifies no signature again', async (t) => {
@@ -77,13 +78,13 @@ test('a pool without the evidence of another knows none of its files, and verifi
     },
   });
   pool.add(proofOf(first));
-  const verdict = pool.judge(first);
+  const verdict = askPool(pool, first);
   const verified = signatures;
   const empty = pool.withoutEvidence();
-  t.is(empty.judge(first), null);
+  t.is(askPool(empty, first), null);
   t.deepEqual(empty.devices, []);
   empty.add(proofOf(first));
-  t.deepEqual(empty.judge(first), verdict);
+  t.deepEqual(askPool(empty, first), verdict);
   t.deepEqual(empty.devices, pool.devices);
   t.is(signatures, verified);
 });
@@ -91,7 +92,10 @@ test('a pool without the evidence of another knows none of its files, and verifi
 test('a caller may use its buffer again after it has added a file', async (t) => {
   const { files, first, pool } = await setUp();
   const buffers = files.map((file) => new Uint8Array(file));
-  const parts = pool.partsFor(first, undefined, buffers).map((part) => new Uint8Array(part));
+  const parts = pool
+    .answerToken(first, buffers)
+    .parts()
+    .map((part) => new Uint8Array(part));
   for (const buffer of buffers) buffer.fill(0);
-  t.deepEqual(pool.partsFor(first, undefined, files), parts);
+  t.deepEqual(pool.answerToken(first, files).parts(), parts);
 });

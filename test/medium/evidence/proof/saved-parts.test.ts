@@ -2,16 +2,12 @@
 
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import {
-  encodeProofFile,
-  EvidencePool,
-  nodeVerifier,
-  readTimeStampToken,
-  type TimeStampToken,
-} from '#verifier/index.js';
+import { encodeProofFile, nodeVerifier, readTimeStampToken, type TimeStampToken } from '#verifier/index.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { choicesOfEvidence } from '../../../support/comparison/answers.js';
 import { generateHistory } from '../../../support/comparison/histories.js';
 import { loadProgram } from '../../../support/comparison/program.js';
+import { askPool } from '../../../support/evidence/asking.js';
 
 // In these histories, the bracket of another moment gives the same answer as the token's own, but for other reasons.
 for (const seed of [1, 5])
@@ -21,14 +17,14 @@ for (const seed of [1, 5])
     const { own, other } = await choicesOfEvidence(program, question);
     const token = readTimeStampToken(question.token) as TimeStampToken;
     const poolOf = (...proofs: readonly (readonly Uint8Array[])[]) => {
-      const pool = new EvidencePool(question.trust, nodeVerifier, token.made.latest);
+      const pool = new PooledEvidence(question.trust, nodeVerifier, token.made.latest);
       for (const files of proofs) pool.add(encodeProofFile([{ token, files }]));
       return pool;
     };
     const first = poolOf(own, other);
     const second = poolOf(other, own);
-    const expected = first.judge(token)?.reasonCodes;
+    const expected = askPool(first, token)?.reasonCodes;
     t.truthy(expected);
-    for (const pool of [second, poolOf(first.partsFor(token))])
-      t.deepEqual(pool.judge(token)?.reasonCodes, expected);
+    for (const pool of [second, poolOf(first.answerToken(token, []).parts())])
+      t.deepEqual(askPool(pool, token)?.reasonCodes, expected);
   });

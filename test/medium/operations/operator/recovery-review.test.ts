@@ -27,7 +27,6 @@ import { planRelease, type ReleasePlan } from '#operations/procedures/recovery/r
 import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { StopStore } from '#sdk/store/stop-store.js';
 import { HOUR, MINUTE } from '#base/time/types.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { cluster as pki, clusterId, startFake } from '../../../support/rpc/fake-node.js';
@@ -41,6 +40,7 @@ import {
 } from '../../../support/evidence/stories/answer-stories.js';
 import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 const NODES = ['with an index', 'without an index', 'without old records', 'without its state'] as const;
 type Node = (typeof NODES)[number];
@@ -452,7 +452,7 @@ test.serial(
     for (const order of planRelease(await tsa.review('without old records'), null, 'checked').orders)
       tsa.order(order);
     const answer = async () =>
-      judgeMoment([await bracketOf(tsa), await tsa.doubtsFile()], { token }, tsa.trust, nodeVerifier);
+      askAudits([await bracketOf(tsa), await tsa.doubtsFile()], { token }, tsa.trust, nodeVerifier);
     t.like(await answer(), { answer: 'provisional' });
     const entering = await prepareEntering(await tsa.connect('with an index'), () => t.fail());
     t.like(entering, { doubts: [{ cause: 'unitKey', devices: [tsa.device] }] });

@@ -7,7 +7,6 @@ import { renderFields, widthOf } from '../../../../cmd/shared/output/table.js';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { SubscriberLogReader } from '#operations/cluster-client/subscriber-log-reader.js';
-import { withDoubt } from '#operations/auditor/evidence/source.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { bytesOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
@@ -40,6 +39,7 @@ import { makeToken, unitCertificate } from '../../../support/evidence/token-make
 import { release, Scene, stop } from '../../../support/evidence/stories/token-stories.js';
 import { isOneSentence } from '../../../support/taactl/run.js';
 import { FIRST_DAY, onDate, taactlOnFirstDay as taactl } from '../../../support/today.js';
+import { withDoubt } from '../../../support/evidence/with-doubt.js';
 
 const AT = '2026-12-23T00:06:26Z';
 

@@ -8,7 +8,6 @@ import test, { type ExecutionContext } from 'ava';
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { durNs, taiNs } from '#base/time/types.js';
-import { judgeCertificate } from '#evidence/proof/judges.js';
 import { verifyCertificateBundle } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
@@ -36,6 +35,7 @@ import { S } from '../../../support/state-machine/cluster.js';
 import { isOneSentence } from '../../../support/taactl/run.js';
 import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { Reader } from '../../../support/verifier/interfaces.js';
+import { askCertificate } from '../../../support/evidence/asking.js';
 
 type Files = Readonly<Record<string, Uint8Array>>;
 
@@ -321,7 +321,7 @@ testWithPoppler('a printed certificate names an audit by token, an outage and a 
 
 testWithPoppler('long names, seven sites, a laboratory and an audit by token fit on one page', async (t) => {
   const audit = verifyCertificateBundle(null, make(byToken).receipt, trust, nodeVerifier);
-  const judged = audit.ok ? judgeCertificate(audit, [], trust, nodeVerifier) : audit;
+  const judged = audit.ok ? askCertificate(audit, [], trust, nodeVerifier) : audit;
   if (!judged.ok) throw new Error(judged.message);
   const name = '一般財団法人例示高精度標準時刻配信・時刻監査サービス推進機構 タイムビジネス基盤事業本部';
   const sites = ['sapporo', 'sendai', 'tokyo', 'nagoya', 'osaka', 'hiroshima', 'fukuoka'];

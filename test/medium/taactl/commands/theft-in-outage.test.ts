@@ -7,7 +7,7 @@ import { taiNs } from '#base/time/types.js';
 import { utc } from '#operations/operator/time-text.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { judgeMoment, nodeVerifier } from '#verifier/index.js';
+import { nodeVerifier } from '#verifier/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
@@ -15,6 +15,7 @@ import { UNIT } from '../../../support/evidence/stories/token-stories.js';
 import { fakeHistory } from '../../../support/reporting/history/fake-history.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { commandLineOf, serveCluster } from '../../../support/taactl/served-cluster.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 /** Seconds from the time that the token claims. */
 const at = (seconds: bigint): string => utc(taiNs(made.earliest + seconds * S));
@@ -47,12 +48,7 @@ async function listed(t: ExecutionContext, when: 'in an outage' | 'while time ra
     report: `key compromise ${save('key.pem', encodePem('PUBLIC KEY', tsa.key.spki))} --reason=stolen`,
     unitReport: `key compromise ${save('unit.pem', encodePem('CERTIFICATE', UNIT))} --reason=stolen --out=${directory}`,
     answer: async () => {
-      const judged = judgeMoment(
-        await scene.idle(3).files(),
-        { token: scene.token },
-        tsa.trust,
-        nodeVerifier,
-      );
+      const judged = askAudits(await scene.idle(3).files(), { token: scene.token }, tsa.trust, nodeVerifier);
       return judged.ok ? [judged.answer, judged.record?.recorded] : judged;
     },
   };

@@ -1,24 +1,15 @@
 import test from 'ava';
-import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { generateKeyPairSync, privateEncrypt } from 'node:crypto';
 import { createHasher, sha256 } from '#base/crypto.js';
 import { encode, Tag } from '#base/der.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import * as browser from '#verifier/pages/crypto.js';
 import { taiNs } from '#base/time/types.js';
-import { forgedToken } from '#evidence/answer/token-verdict.js';
 import { signatureFault } from '#verifier/documents/signatures/signature.js';
 import { readSignedData, readSignerInfo } from '#verifier/documents/signatures/signed-data.js';
-import { CHUNK_BYTES, Content } from '#verifier/documents/source.js';
-import {
-  blobSource,
-  checkDocuments,
-  combineJudges,
-  rowCells,
-  type Answer,
-  type TokenJudge,
-} from '#verifier/index.js';
+import { CHUNK_BYTES, Content, blobSource } from '#verifier/documents/source.js';
 import { readTimeStampResponse } from '#evidence/token/response.js';
+import { rowCells } from '#verifier/documents/output/table.js';
 import { runs } from '../../../support/runs.js';
 import {
   askOn,
@@ -27,6 +18,7 @@ import {
   sample,
   tokenOver,
   trustingJudge,
+  eachRow,
   type Files,
 } from '../../../support/verifier/documents/documents.js';
 
@@ -293,18 +285,6 @@ test('a period hides only sound stamps of a known TSA', async (t) => {
   t.is(await answersOf({ 'a.pdf': pdf }, { from: next }, () => null), 'noEvidence');
 });
 
-test('among several judges a doubt outranks a yes, and a yes outranks a gap', async (t) => {
-  const judgeOf =
-    (answer: Answer | null): TokenJudge =>
-    () =>
-      answer && { ...wordVerdict(forgedToken), answer };
-  const combined = (...answers: readonly (Answer | null)[]): Promise<string> =>
-    answersOf({ 'a.pdf': pdf }, {}, combineJudges(answers.map(judgeOf)));
-  t.is(await combined('yes', 'inDoubt', 'yes'), 'inDoubt');
-  t.is(await combined('notShown', 'yes', 'provisional', null), 'yes');
-  t.is(await combined(null, null), 'noEvidence');
-});
-
 test('a large PDF is read in chunks, and its range is found across their border', async (t) => {
   const make = async (length: number): Promise<Buffer> =>
     joined((await stampedPdf(askOn(1), 'x'.repeat(length))) ?? '');
@@ -313,7 +293,7 @@ test('a large PDF is read in chunks, and its range is found across their border'
     const source = blobSource(new Blob([new Uint8Array(await make(2 * CHUNK_BYTES - offset - before))]));
     const read: typeof source.read = (at, length) =>
       length > 1.1 * CHUNK_BYTES ? Promise.reject(new Error('too much')) : source.read(at, length);
-    for await (const row of checkDocuments(
+    for await (const row of eachRow(
       [{ name: 'a.pdf', open: () => Promise.resolve({ ...source, read }) }],
       trustingJudge,
     ))

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import test from 'ava';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { readSignedData, readSignerInfo } from '#verifier/documents/signatures/signed-data.js';
-import { CHUNK_BYTES } from '#verifier/documents/source.js';
-import { bytesSource, checkDocuments, type DocumentFile, type TokenJudge } from '#verifier/index.js';
+import { CHUNK_BYTES, bytesSource, type DocumentFile } from '#verifier/documents/source.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { needs } from '../../../support/needs.js';
 import { hasOpenssl } from '../../../support/openssl.js';
@@ -20,6 +20,7 @@ import {
   sample,
   tokenOver,
   trustingJudge,
+  eachRow,
   type Files,
 } from '../../../support/verifier/documents/documents.js';
 import {
@@ -358,7 +359,7 @@ test("the stamp of a ZIP file vouches for a supplier's invoice in it, but not fo
     ['a.pdf', pdf],
     ['b.pdf', edited(pdf)],
   ]);
-  const judge: TokenJudge = (token, bytes) =>
+  const judge: Judge = (token, bytes) =>
     token.genTime.startsWith('20260401') ? trustingJudge(token, bytes) : null;
   const { documents } = await recordOf({ 'x.zip': packed, 'x.zip.tsr': tokenOver(packed) }, {}, judge);
   t.like(documents, [
@@ -402,8 +403,7 @@ test('each file is read once, however many tokens seek their document', async (t
       fileOf(`${(i + 1) % 3}.tsr`, tokenOver(bytes)),
       fileOf(`ts/${i}.tsr`, tokenOver(bytes)),
     ]);
-  for await (const { answer } of checkDocuments(files, trustingJudge, { withHashes: true }))
-    t.is(answer, 'yes');
+  for await (const { answer } of eachRow(files, trustingJudge, { withHashes: true })) t.is(answer, 'yes');
   t.is(Math.round(bytesRead / CHUNK_BYTES), 3);
 });
 

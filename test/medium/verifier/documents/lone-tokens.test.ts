@@ -6,12 +6,12 @@ import test, { type ExecutionContext } from 'ava';
 import { bytesOf } from '#base/bytes.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import { bytesSource, documentResults } from '#verifier/index.js';
+import { bytesSource } from '#verifier/documents/source.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { onDate } from '../../../support/today.js';
-import { tokenOver } from '../../../support/verifier/documents/documents.js';
+import { tokenOver, eachResult } from '../../../support/verifier/documents/documents.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 
 /** The key is stolen. One token is on record, the thief has made one, and one has a damaged signature. */
@@ -72,7 +72,7 @@ test.serial('the totals count the clocks of tokens alone, and the report shows n
 test('a token alone stays No document while the cluster cannot judge it, and its reason says so', async (t) => {
   const file = { name: 'a.tsr', open: () => Promise.resolve(bytesSource(tokenOver(bytesOf('a')))) };
   const judge = () => Promise.reject(new JudgeNotReady([{ code: 'AUDITS_NOT_PUBLISHED' }]));
-  const [result] = await Array.fromAsync(documentResults([file], judge));
+  const [result] = await Array.fromAsync(eachResult([file], judge));
   t.like(result, { answer: 'contentMissing', clock: null });
   t.regex(result?.reason.en ?? '', /No checkpoint covers its audits yet\./);
 });

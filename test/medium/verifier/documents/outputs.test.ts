@@ -10,8 +10,7 @@ import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { reportMarkup, resultHeadline } from '#verifier/documents/output/report/check-report.js';
 import { htmlOf, tag } from '#verifier/documents/output/report/markup.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
-import { untranslated } from '#evidence/messages/text.js';
-import type { TokenJudge } from '#verifier/index.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import {
   april,
   askOn,
@@ -25,6 +24,7 @@ import {
   withValidationData,
 } from '../../../support/verifier/documents/pdf-updates.js';
 import { Random } from '../../../support/evidence/random.js';
+import { saying } from '../../../support/evidence/asking.js';
 
 const SEEDS = 300;
 
@@ -77,7 +77,7 @@ async function pdfOf({ stamps, event }: History): Promise<Uint8Array> {
 
 /** The stamps of even days are confirmed. */
 const judgeOf =
-  ({ stamps }: History): TokenJudge =>
+  ({ stamps }: History): Judge =>
   ({ genTime }) => {
     const day = Number(genTime.slice(6, 8));
     const clock = stamps[day - 1]?.clock ?? 'unknown';
@@ -85,7 +85,7 @@ const judgeOf =
       ? null
       : {
           answer: clock,
-          reason: untranslated('audits'),
+          reasons: saying('audits'),
           tsa: null,
           device: 'd-1',
           knownAt: null,

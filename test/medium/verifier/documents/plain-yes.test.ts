@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import test from 'ava';
 import { csvOfCheck } from '#verifier/documents/output/csv.js';
 import { totalsLine } from '#verifier/documents/output/summary.js';
-import { cellText, documentCells } from '#verifier/documents/output/table.js';
+import { cellText, documentCells, rowCells } from '#verifier/documents/output/table.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/documents/output/report/check-report.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
@@ -13,17 +13,10 @@ import { answerForToken, examineNamed } from '../../../support/verifier/pages/na
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
 import { taiNs } from '#base/time/types.js';
-import { untranslated } from '#evidence/messages/text.js';
-import {
-  combineJudges,
-  describeMoment,
-  judgeMoment,
-  nodeVerifier,
-  rowCells,
-  type Answer,
-  type Asked,
-  type TokenJudge,
-} from '#verifier/index.js';
+import { nodeVerifier, type Answer } from '#verifier/index.js';
+import { describeMoment } from '#evidence/messages/answers.js';
+import type { Asked } from '#evidence/moment/index.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { april, askOn, recordOf, tokenOver } from '../../../support/verifier/documents/documents.js';
 import { withAmountChanged, withStamp } from '../../../support/verifier/documents/pdf-updates.js';
@@ -34,13 +27,14 @@ import { close } from '../../../support/evidence/closing.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { askAudits, saying } from '../../../support/evidence/asking.js';
 
 /** @param stamps for those of 1 April, 2 April and so on: an answer, and `confirmed` if the token is; or `unknown` */
 const judgeOf =
-  (...stamps: readonly string[]): TokenJudge =>
+  (...stamps: readonly string[]): Judge =>
   ({ genTime }) => {
     const [answer = 'unknown', confirmed] = stamps[Number(genTime.slice(6, 8)) - 1]?.split(' ') ?? [];
-    const verdict = { reason: untranslated('why'), tsa: null, device: 'd-1', knownAt: null };
+    const verdict = { reasons: saying('why'), tsa: null, device: 'd-1', knownAt: null };
     return answer === 'unknown'
       ? null
       : { ...verdict, answer: answer as Answer, ...(confirmed !== undefined && { isConfirmed: true }) };
@@ -108,13 +102,6 @@ test('the confirmed stamp of a ZIP file dates a document in it that has only an 
   );
 });
 
-test('of two judges that say yes, the one that knows the confirmation decides', async (t) => {
-  const files = { 'a.pdf': await invoiceWith(1) };
-  const judges = [judgeOf('yes'), judgeOf('yes confirmed')];
-  for (const ordered of [judges, judges.toReversed()])
-    t.like((await recordOf(files, {}, combineJudges(ordered))).documents, [{ isConfirmed: true }]);
-});
-
 test('totals and report tell the two kinds of Yes apart, and the rows for programs do not', async (t) => {
   const files = { 'a.pdf': await invoiceWith(1), 'b.pdf': (await stampedPdf(askOn(2))) ?? new Uint8Array(0) };
   const record = await recordOf(files, {}, judgeOf('yes', 'yes confirmed'));
@@ -150,7 +137,7 @@ for (const [kind, en, ja, jaAtClosing] of [
   test(`a ${kind} token gets a green "${en}", also after the closing, and its moment a plain Yes`, async (t) => {
     const scene = sceneOf(kind);
     const wordsOf = async (asked: Asked) => {
-      const judged = judgeMoment((await scene.fetch()).files, asked, scene.tsa.trust, nodeVerifier);
+      const judged = askAudits((await scene.fetch()).files, asked, scene.tsa.trust, nodeVerifier);
       if (!judged.ok) throw new Error(judged.message);
       const { tone, title } = describeMoment(judged);
       return `${tone} ${title.en} ${title.ja}`;

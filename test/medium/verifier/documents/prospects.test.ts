@@ -3,18 +3,19 @@
 import test from 'ava';
 import type { Bilingual } from '#evidence/messages/text.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
-import { verdictOfMoment, type JudgedMoment, type TokenVerdict } from '#verifier/index.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { stop } from '../../../support/evidence/stories/token-stories.js';
 import { askOn, recordOf } from '../../../support/verifier/documents/documents.js';
 import { withAmountChanged, withStamp } from '../../../support/verifier/documents/pdf-updates.js';
+import { summaryOf, type Worded } from '../../../support/evidence/asking.js';
 
 type Tell = (scene: RecordingScene) => unknown;
 
-async function verdictIf(tell: Tell): Promise<TokenVerdict> {
+async function verdictIf(tell: Tell): Promise<Worded> {
   const scene = new RecordingScene();
   tell(scene);
-  return verdictOfMoment((await scene.fetch()).joint as JudgedMoment);
+  return summaryOf((await scene.fetch()).joint as JudgedMoment);
 }
 
 const recorded =
@@ -36,7 +37,7 @@ const stories: readonly ((days: number) => Tell)[] = [
 ];
 
 /** @param verdicts for the stamps of 1 April and of 2 April */
-async function resultOf(pdf: Uint8Array, verdicts: readonly TokenVerdict[], confirmed = false) {
+async function resultOf(pdf: Uint8Array, verdicts: readonly Worded[], confirmed = false) {
   const { documents } = await recordOf(
     { 'invoice.pdf': pdf },
     { confirmed },

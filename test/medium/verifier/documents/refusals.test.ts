@@ -12,9 +12,9 @@ import { MAX_TOKEN_BYTES } from '#evidence/token/envelope.js';
 import { generateKey } from '#platform/pki/signer.js';
 import { FileEvidence } from '#verifier/examination/file-evidence.js';
 import { MAX_CADES_BYTES, ZIP_LIMITS } from '#verifier/documents/limits.js';
-import { bytesSource, checkDocuments, type ByteSource, type DocumentFile } from '#verifier/index.js';
+import { bytesSource, type ByteSource, type DocumentFile } from '#verifier/documents/source.js';
 import { makeToken } from '../../../support/evidence/token-maker.js';
-import { april, trustingJudge } from '../../../support/verifier/documents/documents.js';
+import { april, trustingJudge, eachRow } from '../../../support/verifier/documents/documents.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
 import { signingCluster } from '../../../support/verifier/pages/signed-status.js';
 
@@ -37,7 +37,7 @@ const afterZeros = (zeros: number, tail: Uint8Array = new Uint8Array(0)): ByteSo
 /** The reasons of the rows that call a file unreadable. */
 async function refusalsOf(...files: readonly DocumentFile[]): Promise<string> {
   const reasons: string[] = [];
-  for await (const { answer, reason } of checkDocuments(files, trustingJudge))
+  for await (const { answer, reason } of eachRow(files, trustingJudge))
     if (answer === 'unreadable') reasons.push(reason.en);
   return reasons.join('\n');
 }

@@ -10,10 +10,9 @@ import { problemWords } from '#verifier/pages/banner/advice.js';
 import { readGivenFile } from '#verifier/pages/given-files.js';
 import { withFiles } from '#verifier/pages/same-names.js';
 import { proofFor } from '../../../support/answers/hostile-sender/dispute.js';
-import { tokenOver } from '../../../support/verifier/documents/documents.js';
+import { tokenOver, eachResult } from '../../../support/verifier/documents/documents.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 import { Reader, type NamedFiles } from '../../../support/verifier/interfaces.js';
-import { documentResults } from '#verifier/index.js';
 
 const invoice = bytesOf('an invoice');
 const second = bytesOf('the invoice of another supplier');
@@ -160,7 +159,7 @@ test('a file that was edited after it was added says so, and is replaced when it
     name: 'a.txt',
     open: () => Promise.reject(new DOMException('permission problems', 'NotReadableError')),
   };
-  const [result] = await Array.fromAsync(documentResults([stale], () => null));
+  const [result] = await Array.fromAsync(eachResult([stale], () => null));
   t.regex(result?.reason.en ?? '', /changed or moved after it was added/);
   const again = await readGivenFile({ name: 'a.txt', open: () => Promise.resolve(bytesSource(invoice)) });
   t.like(await withFiles([await readGivenFile(stale)], [again]), {

@@ -82,7 +82,7 @@ test('a remembered answer ends when a doubt is added', async (t) => {
   t.is((await judge(first.token, first.bytes))?.theftReportedAt, undefined);
   scene.reportStolenUnit().idle(1);
   await judge(first.token, first.bytes);
-  taa.pool.addDoubtsOf(encodeProofFile([{ token: first.token, files: await scene.withoutLists() }]));
+  taa.pool.openProof(encodeProofFile([{ token: first.token, files: await scene.withoutLists() }]));
   t.not((await judge(first.token, first.bytes))?.theftReportedAt, undefined);
 });
 

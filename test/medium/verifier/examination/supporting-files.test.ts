@@ -10,16 +10,17 @@ import { createUnit } from '#lab/rfc3161/unit.js';
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { printCertificate } from '#operations/auditor/printed-certificate.js';
-import { bytesSource, judgeMoment } from '#verifier/index.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
 import { readGivenFile } from '#verifier/pages/given-files.js';
 import { taiFromDate } from '#base/time/leap-table.js';
+import { bytesSource } from '#verifier/documents/source.js';
 import { close } from '../../../support/evidence/closing.js';
 import { evidenceFileOf, publishedEvidence } from '../../../support/evidence/coverage.js';
 import { openDoubtBeforeRecovery } from '../../../support/evidence/stories/outdated-doubts.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 import { Reader, type NamedFiles } from '../../../support/verifier/interfaces.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 const invoice = bytesOf('an invoice');
 const YES = { answer: 'yes', next: 'none', overdue: null };
@@ -176,7 +177,7 @@ test('among many loose brackets, those of the token are found', async (t) => {
   const token = scene.stamp(invoice);
   await collect();
   const { files } = await scene.settle().fetch();
-  const judged = judgeMoment([...others, ...files], { token }, scene.tsa.trust, nodeVerifier, [], scene.now);
+  const judged = askAudits([...others, ...files], { token }, scene.tsa.trust, nodeVerifier, [], scene.now);
   t.like(judged, { answer: 'yes' });
 });
 

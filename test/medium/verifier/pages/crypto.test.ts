@@ -15,8 +15,8 @@ import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import * as ofBrowser from '#verifier/pages/crypto.js';
 import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
+import { askAudits } from '../../../support/evidence/asking.js';
 
 type Case = readonly [spki: Uint8Array, message: Uint8Array, signature: Uint8Array];
 
@@ -181,7 +181,7 @@ test('the browser and Node judge the golden evidence alike', (t) => {
         trust('formats/members-genesis.cbor'),
         verifier,
       ),
-      judgeMoment(
+      askAudits(
         [golden('formats/bracket.cbor')],
         { token: golden('tokens/rsa.tsr') },
         trust('formats/bracket-genesis.cbor'),

@@ -4,11 +4,10 @@ import test from 'ava';
 import { DAY, taiNs } from '#base/time/types.js';
 import type { Answer } from '#evidence/answer/answer.js';
 import { combineAnswers, type TaaAnswer } from '#evidence/answer/several-taas.js';
-import { untranslated } from '#evidence/messages/text.js';
 import { asClauses } from '#evidence/messages/render.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
-
-const saying = (text: string) => [{ code: 'SENTENCE_OF_CALLER', text: untranslated(text) }] as const;
+import { noFacts, objection } from '#evidence/answer/token-facts.js';
+import { saying } from '../../../support/evidence/asking.js';
 
 const key = new Uint8Array(32);
 const time = taiNs(1_800_000_000n * 10n ** 9n);
@@ -26,7 +25,7 @@ const doubt: Doubt = {
 
 /**
  * @param words the answer, or `silent`. It served the TSA unless `unserved` follows; `recorded`, `confirmed`, `unrecorded`, `doubted` and
- *   `theft` say what else its evidence shows, and `old` and `undated` describe its doubts file
+ *   `theft` say what else its evidence shows, and `old` and `undated` describe its doubts file. With `searched`, the program has read its log
  */
 function answerOf(name: string, words: string): TaaAnswer {
   const [answer = '', ...facts] = words.split(' ');
@@ -38,18 +37,24 @@ function answerOf(name: string, words: string): TaaAnswer {
     knownAt: time,
     ...(facts.includes('recorded') && { recordedAt: time }),
     ...(facts.includes('confirmed') && { isConfirmed: true as const }),
-    stance: {
+    facts: {
+      ...noFacts,
       key,
-      isServed: !facts.includes('unserved'),
-      needsRecord: facts.includes('unrecorded'),
-      objection: answer === 'no' || facts.includes('doubted') ? saying('why') : null,
+      service: facts.includes('unserved') ? ('notShown' as const) : ('proven' as const),
+      isRecorded: facts.includes('recorded'),
+      objections: [
+        ...(answer === 'no' ? [objection('prohibition', 'ifServed')] : []),
+        ...(facts.includes('doubted') ? [objection('doubt', 'ifServed')] : []),
+        ...(facts.includes('unrecorded') ? [objection('missingRecord', 'ifServed')] : []),
+      ],
       doubtsAsOf: facts.includes('undated') ? null : taiNs(time - (facts.includes('old') ? 8n * DAY : 0n)),
     },
   };
   return {
     taa: { name, hash: name },
+    isFromLog: facts.includes('searched'),
     verdict: answer === 'silent' ? null : verdict,
-    theft: facts.includes('theft') ? { doubt, knownAt: time, files: [] } : null,
+    thefts: facts.includes('theft') ? [{ doubt, knownAt: time, files: [] }] : [],
   };
 }
 
@@ -85,7 +90,8 @@ const table: readonly (readonly [a: string, b: string, result: string, reasonEnd
   ['no', 'silent theft', 'no A', 'no evidence from B'],
   ['notShown', 'no unserved', 'notShown A', UNSERVED],
   ['notShown unserved', 'no unserved', 'notShown A', UNSERVED],
-  ['no unserved', 'silent', 'no A', 'no evidence from B'],
+  ['no unserved', 'silent', 'notShown B', `A answers No, ${UNSERVED}`],
+  ['no unserved searched', 'silent', 'no A', 'no evidence from B'],
   ['yes recorded', 'altered unserved', 'altered B', 'A answers Yes'],
 ];
 

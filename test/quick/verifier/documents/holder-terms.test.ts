@@ -1,16 +1,15 @@
 /** The holder of a document meets none of the terms of auditors and operators. */
 
 import test from 'ava';
-import { bareVerdict } from '#evidence/answer/token-verdict.js';
+import { bareVerdict, type Judge } from '#evidence/answer/token-verdict.js';
 import { asClauses } from '#evidence/messages/render.js';
-import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { headwords } from '#verifier/documents/output/table.js';
-import type { TokenJudge } from '#verifier/index.js';
 import { legendOf } from '#verifier/documents/output/report/legend.js';
 import { checkWords, headlines } from '#verifier/pages/check-messages.js';
 import { inputProblemMessages } from '#verifier/pages/input-messages.js';
 import { exampleReasons, stopBecauseOf } from '../../../support/evidence/example-reasons.js';
 import { rowsOf, tokenOver } from '../../../support/verifier/documents/documents.js';
+import { withWords } from '../../../support/evidence/asking.js';
 
 const FOREIGN =
   /\b(brackets?|coverage|units?|settle\w*|interlock|list files?|error class)\b|ブラケット|ユニット|インターロック/i;
@@ -35,8 +34,8 @@ test('every reason has plain words for a holder', (t) => {
 
 test('a row gives its reason in plain words, but leaves what people wrote and how they named a node', async (t) => {
   const bytes = Buffer.from('a');
-  const judge: TokenJudge = () =>
-    wordVerdict(
+  const judge: Judge = () =>
+    withWords(
       bareVerdict('no', [
         { code: 'ANOTHER_SIGNER' },
         stopBecauseOf('the unit is open'),

@@ -4,21 +4,21 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { languages, type Language } from '#base/language.js';
-import { forgedToken } from '#evidence/answer/token-verdict.js';
-import { wordVerdict } from '#evidence/messages/token-verdict.js';
-import { bilingual } from '#evidence/messages/text.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { overallResult, type RowAnswer } from '#verifier/documents/rows.js';
 import { headwords, integrityWords } from '#verifier/documents/output/table.js';
-import { verdictOfMoment, type Answer, type JudgedMoment, type TokenVerdict } from '#verifier/index.js';
+import type { Answer } from '#verifier/index.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { rowsOf, tokenOver } from '../../../support/verifier/documents/documents.js';
+import { summaryOf } from '../../../support/evidence/asking.js';
 
 const document = Buffer.from('an invoice');
 
 const anonymous = { tsa: null, device: 'd-1', knownAt: null };
 
-async function rowFor(verdict: TokenVerdict) {
+async function rowFor(verdict: Verdict) {
   const [row] = await rowsOf({ a: document, 'a.tsr': tokenOver(document) }, {}, () => verdict);
   return row;
 }
@@ -43,7 +43,7 @@ for (const [answer, reasons, codes] of [
   ['no', [cause, { ...cause }], 'LAST_LEASE_ENDED DOCUMENT_MATCHES'],
 ] as const satisfies readonly (readonly [Answer, unknown, string])[])
   test(`the answer ${answer} gives a sentence for each of ${codes}, in that order`, async (t) => {
-    const row = await rowFor(wordVerdict({ answer, reasons, ...anonymous }));
+    const row = await rowFor({ answer, reasons, ...anonymous });
     t.is(row?.reasonCodes?.join(' '), codes);
     t.is(
       row?.reason.en,
@@ -51,43 +51,11 @@ for (const [answer, reasons, codes] of [
     );
   });
 
-test('the verdict of a caller’s own judge keeps its sentence and its fields, and adds no code', async (t) => {
-  const reason = bilingual('our unit is in a bracket', 'ユニットの理由です');
-  const contradiction = { device: 'd-1', doubt: 1, earlierLeaf: 2, laterLeaf: 3 };
-  t.like(await rowFor({ answer: 'no', reason, contradiction, isAccuracyUnchecked: true, ...anonymous }), {
-    reason: {
-      en: 'Our unit is in a bracket. The document matches its stamp.',
-      ja: 'ユニットの理由です。文書はタイムスタンプと一致します。',
-    },
-    reasonCodes: ['DOCUMENT_MATCHES'],
-    contradiction,
-    isAccuracyUnchecked: true,
-  });
-});
-
-test('a caller who replaces the reason of our verdict gets its own sentence, and none of our codes', async (t) => {
-  const ours = wordVerdict(forgedToken);
-  const row = await rowFor({ ...ours, reason: bilingual('we say so', '当社の判断です') });
-  t.deepEqual(
-    [ours.reasonCodes, row?.reasonCodes, row?.reason.en],
-    [['TOKEN_SIGNATURE_WRONG'], [], 'We say so.'],
-  );
-});
-
-test('our verdict keeps its reasons on the way from a worker thread', async (t) => {
-  const verdict = wordVerdict({ answer: 'notShown', reasons: [cause, advice], ...anonymous });
-  t.deepEqual((await rowFor(structuredClone(verdict)))?.reasonCodes, [
-    'ASK_TSA',
-    'LAST_LEASE_ENDED',
-    'DOCUMENT_MATCHES',
-  ]);
-});
-
 test('a new confirmed token says when to check again, and what its answer can become', async (t) => {
   const scene = new RecordingScene().recording().pass(-30);
   scene.at(10).recordTokens([scene.token], 'confirmed');
   const { joint } = await scene.pass(30).fetch();
-  t.deepEqual((await rowFor(verdictOfMoment(joint as JudgedMoment)))?.reason, {
+  t.deepEqual((await rowFor(summaryOf(joint as JudgedMoment)))?.reason, {
     en: 'Check again with newer evidence after 2026-12-25 00:06:28 UTC. The answer can then become Yes. The document is unchanged. The token has been on record since 2026-12-23 00:06:36 UTC.',
     ja: '2026-12-25 09:06:28（日本時間）以降に、新しい証拠で検証し直してください。その時点で、判定は最良で「はい」になります。文書に変更はありません。トークンは 2026-12-23 09:06:36（日本時間）から記録されています。',
   });

@@ -1,11 +1,9 @@
 /** The one line of a document: whether it is unchanged and since when, and whether the clock was right. */
 
 import test from 'ava';
-import { adaptJudge } from '#verifier/documents/check.js';
 import { packageVersion } from '#platform/program/version.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
-import { untranslated } from '#evidence/messages/text.js';
 import { csvOfCheck } from '#verifier/documents/output/csv.js';
 import { countAnswers, noteLines } from '#verifier/documents/output/summary.js';
 import { examineDocument } from '#verifier/documents/examine.js';
@@ -14,13 +12,10 @@ import { Digests } from '#verifier/documents/pairing/digests.js';
 import { judgeDocument } from '#verifier/documents/result.js';
 import { examineToken } from '#verifier/documents/stamp.js';
 import { cellText, documentCells } from '#verifier/documents/output/table.js';
-import {
-  bytesSource,
-  overallResult,
-  type Answer,
-  type TokenJudge,
-  type TokenVerdict,
-} from '#verifier/index.js';
+import type { Answer } from '#verifier/index.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import { overallResult } from '#verifier/documents/rows.js';
+import type { Judge, Verdict } from '#evidence/answer/token-verdict.js';
 import {
   april,
   askOn,
@@ -36,6 +31,7 @@ import {
   withValidationData,
 } from '../../../support/verifier/documents/pdf-updates.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
+import { saying } from '../../../support/evidence/asking.js';
 
 type Step = (pdf: Uint8Array) => Uint8Array | Promise<Uint8Array>;
 
@@ -50,9 +46,9 @@ async function invoiceAfter(...steps: readonly Step[]): Promise<Uint8Array> {
   return pdf;
 }
 
-const verdict = (answer: Answer): TokenVerdict => ({
+const verdict = (answer: Answer): Verdict => ({
   answer,
-  reason: untranslated(`clock ${answer}`),
+  reasons: saying(`clock ${answer}`),
   tsa: null,
   device: 'd-1',
   knownAt: null,
@@ -61,13 +57,13 @@ const verdict = (answer: Answer): TokenVerdict => ({
 
 /** @param answers for the stamps of 1 April, 2 April and so on */
 const judgeOf =
-  (...answers: readonly (Answer | null)[]): TokenJudge =>
+  (...answers: readonly (Answer | null)[]): Judge =>
   ({ genTime }) => {
     const answer = answers[Number(genTime.slice(6, 8)) - 1];
     return answer ? verdict(answer) : null;
   };
 
-async function linesOf(files: Files, judge: TokenJudge, language: 'en' | 'ja' = 'en'): Promise<string> {
+async function linesOf(files: Files, judge: Judge, language: 'en' | 'ja' = 'en'): Promise<string> {
   const { documents, checkedAt } = await recordOf(files, {}, judge);
   return documents
     .map((result) => documentCells(result, language, checkedAt).slice(1).map(cellText).join(' | '))
@@ -296,8 +292,7 @@ test('a stamp whose imprint is not judged makes no visible signature good', asyn
   ] as const) {
     const third = await examineToken('token', tokenOver(pdf, 3), () => Promise.resolve(fault));
     t.is(
-      (await judgeDocument('a.pdf', { findings: [...findings, third], sha256: null }, adaptJudge(judge)))
-        .rows[0]?.answer,
+      (await judgeDocument('a.pdf', { findings: [...findings, third], sha256: null }, judge)).rows[0]?.answer,
       answer,
     );
   }
@@ -355,7 +350,7 @@ test('a stamp whose algorithm is not judged is a remark beside a good one, unles
     ['yes', 'yes'],
     ['inDoubt', 'cannotTell'],
   ] as const) {
-    const judge: TokenJudge = ({ genTime }) => verdict(genTime.startsWith('20260402') ? 'yes' : clock);
+    const judge: Judge = ({ genTime }) => verdict(genTime.startsWith('20260402') ? 'yes' : clock);
     t.like((await recordOf(files, {}, judge)).documents, [{ answer, rows: { length: 2 } }]);
   }
 });
@@ -372,7 +367,7 @@ test('a fresh token does not make good a PDF that overwhelms the reader', async 
 test('the line gives the end of the newest certificate, and warns after it without changing the answer', async (t) => {
   const files = { 'a.pdf': await invoiceAfter(stamp) };
   t.regex(await linesOf(files, judgeOf('yes', 'yes')), / \| 2033-05-18 \| /);
-  const judge: TokenJudge = ({ seconds }) => ({ ...verdict('yes'), certificateEnds: seconds + 86_400 });
+  const judge: Judge = ({ seconds }) => ({ ...verdict('yes'), certificateEnds: seconds + 86_400 });
   t.regex(await linesOf(files, judge), /^Unchanged since 2026-04-01 .* \| Expired 2026-04-03 \| /);
   const record = await recordOf(files, {}, judge);
   t.is(record.documents[0]?.answer, 'yes');
@@ -383,7 +378,7 @@ const HASH_OF_ABC = 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20
 const abc = Buffer.from('abc');
 
 test('each row of the CSV file is a record of the check, after the nine columns of earlier versions', async (t) => {
-  const judge: TokenJudge = () => ({
+  const judge: Judge = () => ({
     ...verdict('provisional'),
     basis: 'recorded',
     recordedAt: april(3),

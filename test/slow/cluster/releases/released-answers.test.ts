@@ -5,6 +5,7 @@ import { releasedProgram, RELEASES } from '../../../support/cluster/builds/relea
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { GATE } from '../../../support/evidence/stories/recording-stories.js';
 import { Scene, tokenStories } from '../../../support/evidence/stories/token-stories.js';
+import type { askAudits } from '../../../support/evidence/asking.js';
 
 /** Where it misses a yes, because the proof is new. */
 const needNewVerifier =
@@ -22,6 +23,8 @@ for (const version of [8, 9])
     async (t) => {
       t.timeout(900_000);
       const { verify } = await releasedProgram(RELEASES[7]);
+      // That release answers through an export of its own.
+      const { judgeMoment } = verify as unknown as { judgeMoment: typeof askAudits };
       for (const [title, [answer, , tell]] of Object.entries(tokenStories)) {
         // It takes every listed certificate for a unit, which no file can change.
         if (title.includes('authority of a chain')) continue;
@@ -32,7 +35,7 @@ for (const version of [8, 9])
         const { bracket, fetched, genesisFile } = await scene.fetch();
         const trust = verify.trustOfGenesis(verify.verifyGenesis(genesisFile, verify.nodeVerifier).genesis);
         const files = fetched.ok ? [bracket, fetched.file] : [];
-        const judged = verify.judgeMoment(files, { token: scene.token }, trust, verify.nodeVerifier);
+        const judged = judgeMoment(files, { token: scene.token }, trust, verify.nodeVerifier);
         if (!judged.ok) throw new Error(`${title}: ${judged.message}`);
         t.is(
           judged.answer.startsWith('yes'),

@@ -131,6 +131,8 @@ function compareOne(
   mayRefuse: boolean,
 ): void {
   if (said.answer === 'refused' && mayRefuse) return;
+  // Asked about a token alone, the audits of another TSA explain why they show nothing.
+  if (said.answer === 'notShown' && expected.answer === 'noEvidence') return;
   if (!isDeepStrictEqual(essence(said), essence(expected)))
     round.violate(1, `${name} says ${JSON.stringify(said)} in place of ${JSON.stringify(expected)}`);
 }

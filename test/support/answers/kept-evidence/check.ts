@@ -14,8 +14,8 @@ import { newestDoubts } from '#evidence/answer/findings.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { checkpointsIn } from '#evidence/proof/checkpoints.js';
-import { EvidencePool } from '#verifier/entry/judges.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
+import { PooledEvidence } from '#evidence/proof/pool.js';
 import { runUntilCovered } from '../coverage.js';
 import { describeSeed, type Traits } from '../description.js';
 import { fetchFiles, judge, summarise } from '../evidence.js';
@@ -28,6 +28,7 @@ import { World } from '../world.js';
 import { differences, possibleDifferences, type Difference } from './ceilings.js';
 import { doubtsFilesOf, keepSnapshots, type Snapshot } from './snapshots.js';
 import { falseAlarmsOf } from './false-alarms.js';
+import { askPool, auditsInPool } from '../../evidence/asking.js';
 
 export class KeptEvidenceCheck {
   readonly violations: string[] = [];
@@ -126,8 +127,8 @@ export class KeptEvidenceCheck {
       const ofCluster = judge(world.cluster, files, bytes);
       const token = readTimeStampToken(bytes);
       const lists = files.filter((file) => kindOfEvidence(file) === 'lists');
-      const answerOf = (pool: EvidencePool): string =>
-        (token && pool.judge(token, bytes, lists))?.answer ?? 'noEvidence';
+      const answerOf = (pool: PooledEvidence): string =>
+        (token && askPool(pool, token, lists))?.answer ?? 'noEvidence';
       const answer = answerOf(whole);
       const isRecorded = ofCluster.ok && ofCluster.record?.recorded === true;
       if (isRecorded) this.counts['recorded tokens'] += 1;
@@ -138,7 +139,7 @@ export class KeptEvidenceCheck {
       for (const difference of possible) this.differing[difference].ceiling += 1;
       if (answer === expected) continue;
       // If the unit was registered for another device, the log too answers Not shown when that device is named.
-      const exact = whole.judgeMoment(bytes);
+      const exact = auditsInPool(whole, bytes);
       const ofOwner =
         exact?.ok === true ? judge(world.cluster, await fetchFiles(log, exact.device, bytes), bytes) : null;
       const lacksOnlyNo =
@@ -180,8 +181,8 @@ interface KeptFile {
 async function exportedPools(
   { cluster, time, devices }: World,
   log: LogCopy,
-): Promise<Record<'publicOnly' | 'whole', EvidencePool>> {
-  const newPool = (): EvidencePool => new EvidencePool(cluster.trust, verifier, time.tai());
+): Promise<Record<'publicOnly' | 'whole', PooledEvidence>> {
+  const newPool = (): PooledEvidence => new PooledEvidence(cluster.trust, verifier, time.tai());
   const publicOnly = newPool();
   const whole = newPool();
   const assemble = await evidenceAssembler(log, (device) => doubtsFileFromLog(log, device));
@@ -189,12 +190,12 @@ async function exportedPools(
   for (const device of doubts.keys()) {
     const { file } = await assemble(device);
     const evidence = verifyEvidenceFile(file, cluster.trust, verifier);
-    if (!evidence.ok) throw new Error(evidence.message);
+    if (!evidence.ok) throw new Error(evidence.reason.code);
     for (const pool of [publicOnly, whole]) pool.add(file);
     const source = directorySource(log, { device, identity: device });
     await makeGapProofs({ log, source, evidence, doubts, maxBytes: Infinity }, (proof) => {
       const added = whole.add(proof);
-      return added.ok ? Promise.resolve() : Promise.reject(new Error(added.message));
+      return added.ok ? Promise.resolve() : Promise.reject(new Error(added.reason.code));
     });
   }
   return { publicOnly, whole };

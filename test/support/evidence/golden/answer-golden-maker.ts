@@ -2,10 +2,10 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withDoubt } from '#operations/auditor/evidence/source.js';
 import { audited, bracketOf, reportClockFault, thefts, token } from '../stories/answer-stories.js';
 import { AuditedDevice, DAY } from '../audited-device.js';
 import { sceneOf } from '../stories/token-stories.js';
+import { withDoubt } from '../with-doubt.js';
 
 const [, , directory] = process.argv;
 if (directory === undefined) throw new Error('give the directory to write to');

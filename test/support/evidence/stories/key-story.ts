@@ -11,11 +11,11 @@ import { orderToEnter } from '#operations/procedures/doubts.js';
 import { DAY, durNs, taiNs, type TaiNs } from '#base/time/types.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { readMomentQuery } from '#evidence/moment/index.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { S } from '../../state-machine/cluster.js';
 import { TokenAuditedDevice } from '../../state-machine/token-device.js';
 import { WrongClockStory } from './wrong-clock-story.js';
+import { askAudits } from '../asking.js';
 
 /** `tsa` is the first host, and its unit is the one whose key moves. */
 export class KeyStory extends WrongClockStory {
@@ -109,7 +109,7 @@ export class KeyStory extends WrongClockStory {
 
   async answerOf(...asked: Parameters<KeyStory['evidenceOf']>): Promise<string> {
     const { token, files } = await this.evidenceOf(...asked);
-    const judged = judgeMoment(files, { token }, this.source.trust, nodeVerifier);
+    const judged = askAudits(files, { token }, this.source.trust, nodeVerifier);
     return judged.ok ? judged.answer : judged.message;
   }
 }

@@ -1,7 +1,8 @@
 /** Stories about a log that was copied, and about outside dates. Both verifiers are tested with them. */
 
 import { HOUR, taiNs } from '#base/time/types.js';
-import { EvidencePool, nodeVerifier, type Answer, type PoolOptions } from '#verifier/index.js';
+import { nodeVerifier, type Answer } from '#verifier/index.js';
+import { PooledEvidence, type PoolOptions } from '#evidence/proof/pool.js';
 import { S } from '../../state-machine/cluster.js';
 import { anchor, first, proofOf, second } from '../anchoring.js';
 import { made } from './answer-stories.js';
@@ -12,8 +13,8 @@ export function poolOf(
   { tsa }: RecordingScene,
   files: readonly Uint8Array[],
   options?: PoolOptions,
-): EvidencePool {
-  const pool = new EvidencePool(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now), options);
+): PooledEvidence {
+  const pool = new PooledEvidence(tsa.trust, nodeVerifier, taiNs(tsa.cluster.now), options);
   for (const file of files) if (!pool.add(file).ok) throw new Error('a file does not verify');
   return pool;
 }

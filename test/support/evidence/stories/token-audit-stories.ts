@@ -1,14 +1,14 @@
 /** A TSA that is audited by token every minute, what may happen between two of its audits, and the evidence about that time. */
 
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
-import { withDoubt } from '#operations/auditor/evidence/source.js';
 import { spkiOf } from '#platform/pki/signer.js';
 import { taiNs } from '#base/time/types.js';
-import type { Answer, Asked } from '#verifier/index.js';
-import { readMomentQuery } from '#evidence/moment/index.js';
+import type { Answer } from '#verifier/index.js';
+import { readMomentQuery, type Asked } from '#evidence/moment/index.js';
 import { MS, S } from '../../state-machine/cluster.js';
 import { TokenAuditedDevice, type TokenMeasurementFacts } from '../../state-machine/token-device.js';
 import { AuditedDevice, DAY, instant } from '../audited-device.js';
+import { withDoubt } from '../with-doubt.js';
 
 export class TokenStory {
   /** It serves the log and the doubts files of the cluster that both devices share. */

@@ -13,11 +13,11 @@ import { nodeVerifier } from '#base/crypto.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { durNs, HOUR } from '#base/time/types.js';
 import { readMomentQuery } from '#evidence/moment/index.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { clusterId, S } from '../../state-machine/cluster.js';
 import { TokenAuditedDevice } from '../../state-machine/token-device.js';
 import { AuditedDevice, DAY } from '../audited-device.js';
+import { askAudits } from '../asking.js';
 
 export class WrongClockStory {
   readonly source: AuditedDevice;
@@ -84,7 +84,7 @@ export class WrongClockStory {
 
   async answer(second: number): Promise<string> {
     const { token, files } = await this.evidence(second);
-    const judged = judgeMoment(files, { token }, this.source.trust, nodeVerifier);
+    const judged = askAudits(files, { token }, this.source.trust, nodeVerifier);
     return judged.ok ? judged.answer : judged.message;
   }
 }

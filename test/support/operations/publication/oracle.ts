@@ -116,7 +116,7 @@ const read = (directory: string): Folder =>
 function doubtsIn({ tsa }: PublishingWorld, file: Buffer | undefined): readonly bigint[] {
   if (file === undefined) return [];
   const verified = verifyEvidenceFile(file, tsa.trust, nodeVerifier);
-  if (!verified.ok) throw new Error(verified.message);
+  if (!verified.ok) throw new Error(verified.reason.code);
   const all = verified.doubts.flatMap(({ doubts }) => doubts);
   return all.filter(({ cause }) => cause !== 'recovery').map(({ reported }) => reported);
 }

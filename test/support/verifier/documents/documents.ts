@@ -8,34 +8,28 @@ import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { NS_PER_MS, type TaiNs } from '#base/time/types.js';
-import { adaptJudge, checkFolder } from '#verifier/documents/check.js';
+import { checkFolder, type CheckOptions } from '#verifier/documents/check.js';
 import { openFolder } from '#verifier/documents/folder.js';
-import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { recordCheck, type CheckRecord } from '#verifier/documents/record.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
-import {
-  bytesSource,
-  checkDocuments,
-  type CheckOptions,
-  type CheckRow,
-  type DocumentFile,
-  type TokenJudge,
-} from '#verifier/index.js';
 import { checkSignature } from '#evidence/time-stamp-token.js';
+import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
+import type { CheckRow } from '#verifier/documents/rows.js';
+import type { Judge, Verdict } from '#evidence/answer/token-verdict.js';
 
 export const documentsFolder = join(findPackageRoot(), 'test/fixtures/documents');
 export const sample = (name: string): Buffer => readFileSync(join(documentsFolder, name));
 
-const vouched = wordVerdict({
+const vouched: Verdict = {
   answer: 'yes',
   reasons: [{ code: 'CLOCK_VOUCHED', closedAt: null }],
   tsa: null,
   device: 'd-1',
   knownAt: null,
-});
+};
 
 /** Vouches for every TSA, so that only the readers stand between a file and a yes. */
-export const trustingJudge: TokenJudge = (token) => (checkSignature(token, []) === 'sound' ? vouched : null);
+export const trustingJudge: Judge = (token) => (checkSignature(token, []) === 'sound' ? vouched : null);
 
 export type Files = Readonly<Record<string, Uint8Array>>;
 
@@ -66,7 +60,7 @@ export async function recordOf(
 ): Promise<CheckRecord> {
   const folder = await openFolder(inMemory(files));
   const genesis = { name: 'example-taa', hash: 'ab'.repeat(32), laboratory: true, pinned: true };
-  return recordCheck(folder, checkFolder(folder, adaptJudge(judge), options), {
+  return recordCheck(folder, checkFolder(folder, judge, options), {
     checkedAt: april(30),
     from: null,
     until: null,
@@ -76,13 +70,23 @@ export async function recordOf(
   });
 }
 
+/** The results of the documents in the period, with a judge in place of any evidence. */
+export async function* eachResult(files: readonly DocumentFile[], judge: Judge, options: CheckOptions = {}) {
+  for await (const { result } of checkFolder(await openFolder(files), judge, options))
+    if (result !== null) yield result;
+}
+
+export async function* eachRow(files: readonly DocumentFile[], judge: Judge, options: CheckOptions = {}) {
+  for await (const { rows } of eachResult(files, judge, options)) yield* rows;
+}
+
 export async function rowsOf(
   files: Files,
   options: CheckOptions = {},
   judge = trustingJudge,
 ): Promise<readonly CheckRow[]> {
   const rows: CheckRow[] = [];
-  for await (const row of checkDocuments(inMemory(files), judge, options)) rows.push(row);
+  for await (const row of eachRow(inMemory(files), judge, options)) rows.push(row);
   return rows;
 }
 

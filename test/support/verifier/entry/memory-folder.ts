@@ -6,9 +6,10 @@ import type { AddressInfo } from 'node:net';
 import type { ExecutionContext } from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
-import { verifyEvidenceFile } from '#evidence/coverage/file.js';
+import { verifyEvidenceFile, decodeEvidenceFile } from '#evidence/coverage/file.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { encodeIndex } from '#evidence/published/index-file.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 
 export class MemoryFolder {
   /** A number is the HTTP status with which the request for that file fails. */
@@ -29,9 +30,12 @@ export class MemoryFolder {
     const { genesis, hash } = verifyGenesis(this.#genesis, nodeVerifier);
     const tsas = Object.entries(evidence).map(([name, file]) => {
       const verified = verifyEvidenceFile(file, trustOfGenesis(genesis), nodeVerifier);
-      if (!verified.ok) throw new Error(verified.message);
+      if (!verified.ok) throw new Error(verified.reason.code);
       this.files.set(`${name}.evidence`, file);
-      return { name, device: verified.device, certificates: [...verified.certificates.values()] };
+      const certificates = decodeEvidenceFile(file).certificates.flatMap(
+        (der) => readUnitCertificate(der) ?? [],
+      );
+      return { name, device: verified.device, certificates };
     });
     this.files.set('evidence.index', encodeIndex({ fingerprint: hash, tsas }));
     for (const { name, bytes } of lists) this.files.set(name, bytes);

@@ -4,7 +4,7 @@ import type { TaaName } from '#evidence/answer/token-verdict.js';
 import type { Bilingual, Line } from '#evidence/messages/text.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
 import type { CheckedDocument } from '../../check.js';
-import type { TokenEvidence } from '../../combine-judges.js';
+import type { TokenEvidence } from '../../combine-taas.js';
 import { proofPathOf, type Folder } from '../../folder.js';
 import { isMatching } from '../../rows.js';
 import type { Demands } from './differences.js';

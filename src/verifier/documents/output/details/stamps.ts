@@ -4,7 +4,7 @@
  * this evidence, so ./differences.ts says why the two differ.
  */
 
-import { summariseMoment, type TaaName } from '#evidence/answer/token-verdict.js';
+import type { TaaName } from '#evidence/answer/token-verdict.js';
 import type { Bilingual } from '#evidence/messages/text.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
@@ -52,7 +52,7 @@ export function judgedStamps({ stamps, stampsOfZip, result }: CheckedDocument): 
  * @returns the details of each TAA whose parts say something about the token, first those of the TAA that decided
  */
 export function detailsOfStamp(
-  { stamp: { token, bytes }, row }: JudgedStamp,
+  { stamp: { token }, row }: JudgedStamp,
   parts: readonly Uint8Array[],
   pools: TaaPools,
   demands: Demands,
@@ -61,8 +61,8 @@ export function detailsOfStamp(
   pools.add(encodeProofFile([{ token, files: parts }]));
   const details: TaaDetails[] = [];
   for (const { taa, pool } of pools.all) {
-    const judged = pool.judgeMoment(bytes);
-    const verdict = judged?.ok === true ? summariseMoment(judged) : pool.verdictFor(token);
+    const { verdict, byAudits, isByAudits } = pool.answerToken(token, []);
+    const judged = isByAudits ? byAudits : null;
     if (verdict === null) continue;
     const withoutAudits = judged === null ? 'coverageStatement' : 'unverified';
     details.push({

@@ -12,6 +12,7 @@ import { anchor, first, pagedLog, proofOf, second, urlOf } from '../../../../sup
 import { publishedEvidence } from '../../../../support/evidence/coverage.js';
 import { poolOf } from '../../../../support/evidence/stories/one-history-stories.js';
 import { RecordingScene } from '../../../../support/evidence/stories/recording-stories.js';
+import { askPool } from '../../../../support/evidence/asking.js';
 
 type Rounds = readonly (readonly [after: bigint, ...services: (typeof first)[]])[];
 
@@ -25,7 +26,9 @@ async function exported(t: ExecutionContext, rounds: Rounds) {
   const lists = new HourlyLists(log, tsa.genesis, await log.checkpoint());
   await lists.write(folder, tsa.device, hourOf(read));
   const answers = (files: readonly Uint8Array[]) =>
-    [first, second].map(({ root }) => poolOf(scene, files, { outsideDateRoots: [root] }).judge(read)?.answer);
+    [first, second].map(
+      ({ root }) => askPool(poolOf(scene, files, { outsideDateRoots: [root] }), read)?.answer,
+    );
   const names = [listFileName(tsa.device, hourOf(read)), 'tsa.evidence'];
   return {
     folder,

@@ -7,7 +7,6 @@ import { MINUTE, NS_PER_S, taiNs } from '#base/time/types.js';
 import { decodeBracket, encodeBracket, MAX_BRACKET_RECORDS } from '#evidence/moment/bracket.js';
 import { isDoubtsFile } from '#evidence/moment/files.js';
 import { momentJudge, queryOfToken } from '#evidence/moment/index.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
@@ -28,6 +27,7 @@ import { MembersFixture } from '../../../../support/evidence/membership-fixture.
 import { RecordingScene } from '../../../../support/evidence/stories/recording-stories.js';
 import { makeToken, unitCertificate } from '../../../../support/evidence/token-maker.js';
 import { release, Scene, stop } from '../../../../support/evidence/stories/token-stories.js';
+import { askAudits } from '../../../../support/evidence/asking.js';
 
 const read = (bytes: Uint8Array): TimeStampToken => readTimeStampToken(bytes) as TimeStampToken;
 
@@ -306,7 +306,7 @@ test('a judge that has verified a doubts file sees the theft in a newer one, and
   thefts.unitKey(scene.tsa);
   const newer = [bracket, await scene.tsa.doubtsFile()];
   t.like(judge(newer, query), { answer: 'inDoubt' });
-  t.like(judgeMoment(newer, { token: scene.token }, scene.tsa.trust, nodeVerifier), { answer: 'inDoubt' });
+  t.like(askAudits(newer, { token: scene.token }, scene.tsa.trust, nodeVerifier), { answer: 'inDoubt' });
 });
 
 test('what a run has verified under one genesis does not count under another, and a damaged doubts file is never complete', async (t) => {

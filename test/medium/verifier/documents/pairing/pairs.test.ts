@@ -1,9 +1,14 @@
 /** The files beside a document, which nobody asked about, help to find its stamp and never spoil its check. */
 
 import test from 'ava';
-import { checkDocuments, documentResults } from '#verifier/documents/check.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
-import { sample, tokenOver, trustingJudge } from '../../../../support/verifier/documents/documents.js';
+import {
+  sample,
+  tokenOver,
+  trustingJudge,
+  eachRow,
+  eachResult,
+} from '../../../../support/verifier/documents/documents.js';
 import { signatureOver, withSignatureStamp } from '../../../../support/verifier/documents/signatures.js';
 import { zipOf } from '../../../../support/verifier/documents/zip.js';
 
@@ -30,7 +35,7 @@ for (const [what, signature] of Object.entries(neighbours))
       fileOf('b.tsr', tokenOver(invoice), true),
     ];
     const answers: string[] = [];
-    for await (const { answer } of checkDocuments(files, trustingJudge)) answers.push(answer);
+    for await (const { answer } of eachRow(files, trustingJudge)) answers.push(answer);
     t.deepEqual(answers, ['yes']);
   });
 
@@ -45,7 +50,7 @@ const token = tokenOver(invoice);
 
 async function resultsOf(files: readonly DocumentFile[]): Promise<string> {
   const lines: string[] = [];
-  for await (const { file, answer } of documentResults(files, trustingJudge)) lines.push(`${file} ${answer}`);
+  for await (const { file, answer } of eachResult(files, trustingJudge)) lines.push(`${file} ${answer}`);
   return lines.sort().join(', ');
 }
 
@@ -132,7 +137,7 @@ test('a check closes every file that it opens, and its progress ends at the numb
   let progress = '';
   const onProgress = (done: number, count: number): void => void (progress = `${done} of ${count}`);
   const answers: string[] = [];
-  for await (const { answer } of checkDocuments(files, trustingJudge, { onProgress })) answers.push(answer);
+  for await (const { answer } of eachRow(files, trustingJudge, { onProgress })) answers.push(answer);
   t.deepEqual(answers, ['yes', 'unreadable', 'unreadable']);
   t.deepEqual([openFiles, progress], [0, '4 of 4']);
 });

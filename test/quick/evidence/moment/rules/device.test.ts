@@ -13,6 +13,7 @@ function decisionFor(parts: DeviceFacts['parts']) {
     isForbiddenSoFar: false,
     isOfOtherDevice: false,
     mayBeOfUnknownDevice: true,
+    mayHideLostRecords: false,
     neededForNo: { mayBeForbidden: true },
     isUnexplained: false,
     missing: [],

@@ -1,33 +1,9 @@
-/** Makes one judge of several. */
+/** Makes one judge of the evidence of several TAAs. */
 
-import {
-  combineAnswers,
-  hasWeight,
-  keyAtStake,
-  type TaaAnswer,
-  type Theft,
-} from '#evidence/answer/several-taas.js';
-import {
-  byPrecedence,
-  type TaaName,
-  type Judge,
-  type JudgeHints,
-  type Verdict,
-} from '#evidence/answer/token-verdict.js';
-import type { TokenJudge, TokenVerdict } from '#evidence/messages/token-verdict.js';
+import { combineAnswers, hasWeight, keysAtStake, type TaaAnswer } from '#evidence/answer/several-taas.js';
+import type { Theft } from '#evidence/answer/theft.js';
+import { type TaaName, type Judge, type JudgeHints, type Verdict } from '#evidence/answer/token-verdict.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
-
-/** Makes one judge of several, for evidence about several TSAs. To add up evidence about one TSA, use an `EvidencePool`. */
-export const combineJudges =
-  (judges: readonly TokenJudge[]): TokenJudge =>
-  async (token, bytes) => {
-    let chosen: TokenVerdict | null = null;
-    for (const judge of judges) {
-      const verdict = await judge(token, bytes);
-      if (verdict !== null && (chosen === null || byPrecedence(verdict, chosen) < 0)) chosen = verdict;
-    }
-    return chosen;
-  };
 
 export interface TokenEvidence {
   readonly judge: Judge;
@@ -38,6 +14,8 @@ export interface TokenEvidence {
 /** All the evidence of one TAA, from whatever source. */
 export interface TaaEvidence extends TokenEvidence {
   readonly taa: TaaName;
+  /** `TaaAnswer.isFromLog` */
+  readonly isFromLog?: boolean;
   /** @param key SHA-256 of the key of a unit */
   readonly theftOf: (key: Uint8Array) => Promise<Theft | null>;
 }
@@ -47,10 +25,16 @@ export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
   const askEach = async (token: TimeStampToken, bytes: Uint8Array) => {
     const verdicts: (Verdict | null)[] = [];
     for (const { judge } of taas) verdicts.push(await judge(token, bytes));
-    const key = keyAtStake(verdicts);
+    const keys = keysAtStake(verdicts);
     const answers: (TaaAnswer & TaaEvidence)[] = [];
-    for (const [i, one] of taas.entries())
-      answers.push({ ...one, verdict: verdicts[i] ?? null, theft: key && (await one.theftOf(key)) });
+    for (const [i, one] of taas.entries()) {
+      const thefts: Theft[] = [];
+      for (const key of keys) {
+        const theft = await one.theftOf(key);
+        if (theft !== null) thefts.push(theft);
+      }
+      answers.push({ ...one, verdict: verdicts[i] ?? null, thefts });
+    }
     return answers;
   };
   const judge: Judge = async (token, bytes) => combineAnswers(await askEach(token, bytes));
@@ -69,7 +53,7 @@ export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
     // A verifier that lacks one of the geneses warns about its parts, so a TAA that has no say is left out.
     for (const answer of answers) {
       if (answer.taa === deciding || hasWeight(answer)) parts.push(...(await answer.partsFor(token, bytes)));
-      parts.push(...(answer.theft?.files ?? []));
+      parts.push(...answer.thefts.flatMap(({ files }) => files));
     }
     return parts;
   };

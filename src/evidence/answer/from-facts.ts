@@ -1,0 +1,195 @@
+/**
+ * Adds up the facts of several sources (./token-facts.ts), and turns the sum into the answer about a token. The sum has the form of a source.
+ * So the sources of each TAA are added up first, and then the sums of the TAAs, by the same function.
+ *
+ * Whoever sends files chooses their devices, their dates and their records. So no source is ever chosen in place of another.
+ * Invariant: an objection of any source counts until one of the proofs in `endings` ends it, in whatever order the files came.
+ */
+
+import { max } from '#base/time/arithmetic.js';
+import { overdueLast } from '../age/overdue.js';
+import { distinctReasons, hasReason } from '../reasons/reason.js';
+import { isCovered } from './answer.js';
+import { gravestFirst, leastGraveFirst } from './rankings.js';
+import { noFacts, objectionKinds, type Objection, type Service, type TokenFacts } from './token-facts.js';
+import { isUnrelated, withReasons, type Verdict } from './token-verdict.js';
+
+export interface Source {
+  /** What this source alone would answer, with its facts. The source that decides lends the answer its words. */
+  readonly verdict: Verdict;
+}
+
+export interface Sum<S extends Source> extends Source {
+  readonly decidedBy: S;
+}
+
+/** An objection, and the source that has raised it. */
+interface Raised<S extends Source = Source> extends Objection {
+  readonly by: S;
+}
+
+/**
+ * @param sources of two that are equally good, the earlier one lends its words
+ * @returns null without a source
+ */
+export function answerFromFacts<S extends Source>(sources: readonly S[]): Sum<S> | null {
+  const inForce = objectionsInForce(sources);
+  const forged = sources.find(({ verdict }) => verdict.answer === 'altered');
+  const objection = forged ? undefined : gravestOf(inForce.filter((one) => counts(one, sources)));
+  const decidedBy = forged ?? objection?.by ?? bestCover(sources) ?? bestExplanation(sources);
+  if (decidedBy === undefined) return null;
+  const reasons = distinctReasons([...(objection?.reasons ?? []), ...decidedBy.verdict.reasons]);
+  const verdict = { ...decidedBy.verdict, reasons, facts: addUp(sources, inForce) };
+  return { decidedBy, verdict: withRemarks(verdict, sources) };
+}
+
+const factsOf = ({ verdict }: Source): TokenFacts => verdict.facts ?? noFacts;
+
+const ofSameTaa = <S extends Source>(source: Source, sources: readonly S[]): readonly S[] =>
+  sources.filter(({ verdict }) => verdict.taa === source.verdict.taa);
+
+/** A settled source has seen every stop and every failure. Of two others, that of the later history knows what became of the earlier one. */
+function knowsMore(one: Source, other: Source): boolean {
+  const own = factsOf(one);
+  const its = factsOf(other);
+  return own.isSettled || (!its.isSettled && own.recoveries > its.recoveries);
+}
+
+/**
+ * The proofs that end an objection. docs/reference/formats.md, "What ends an objection", has the same list. Evidence that merely knows less
+ * is on no such list. A withdrawal ends a doubt before any source raises it (../doubts/histories.ts), and a proven No never ends.
+ */
+export const endings = [recordOfToken, auditsOfToken, newerDoubts] as const;
+
+/**
+ * A record at any TAA shows that the token is older than a theft, and meets every demand for a record.
+ *
+ * Example: during a move, a token passes only the gate of the old TAA. The new TAA has no record of it, and the token gets Yes.
+ */
+function recordOfToken({ kind }: Raised, sources: readonly Source[]): boolean {
+  return (kind === 'theft' || kind === 'missingRecord') && sources.some((one) => factsOf(one).isRecorded);
+}
+
+/**
+ * Another source of the same TAA knows more, has met the same doubts, and vouches for the clock without this objection. The objection is
+ * then about other audits than those on which the token rests.
+ *
+ * Example: a bracket ends during a stop, and the statement of the day covers the token. So the stop had ended.
+ */
+function auditsOfToken({ kind, counts, by }: Raised, sources: readonly Source[]): boolean {
+  if (kind === 'prohibition' || counts === 'everywhere') return false;
+  return ofSameTaa(by, sources).some((other) => {
+    const { isClockVouched, objections } = factsOf(other);
+    return isClockVouched && knowsMore(other, by) && !objections.some((one) => one.kind === kind);
+  });
+}
+
+/**
+ * The TAA that has reported a theft covers the token with newer doubts, which would list the theft unless it was withdrawn.
+ *
+ * Example: an old doubts file of a former host reports the key stolen, and today's evidence file of the present host gives Yes.
+ */
+function newerDoubts({ kind, by }: Raised, sources: readonly Source[]): boolean {
+  const reportedAsOf = factsOf(by).doubtsAsOf ?? 0n;
+  const isNewerCover = (other: Source): boolean =>
+    isCovered(other.verdict.answer) && (factsOf(other).doubtsAsOf ?? 0n) > reportedAsOf;
+  return kind === 'theft' && ofSameTaa(by, sources).some(isNewerCover);
+}
+
+function objectionsInForce<S extends Source>(sources: readonly S[]): readonly Raised<S>[] {
+  return sources
+    .flatMap((by) => factsOf(by).objections.map((objection) => ({ ...objection, by })))
+    .filter((raised) => !endings.some((ends) => ends(raised, sources)));
+}
+
+/** A TAA says No about every time after a TSA has left it. So against another TAA, only a TAA that served then can object. */
+function counts(raised: Raised, sources: readonly Source[]): boolean {
+  const own = ofSameTaa(raised.by, sources);
+  if (raised.counts === 'everywhere' || own.length === sources.length) return true;
+  return raised.counts === 'ifServed' && isServed(serviceAmong(own));
+}
+
+export const isServed = (service: Service): boolean => service === 'proven' || service === 'betweenPeriods';
+
+/** Audits show what happened between two published periods, so a lapse comes before the periods. */
+const byCertainty: readonly Service[] = ['proven', 'lapsed', 'betweenPeriods'];
+
+const serviceAmong = (sources: readonly Source[]): Service =>
+  byCertainty.find((service) => sources.some((one) => factsOf(one).service === service)) ?? 'notShown';
+
+const trueFirst = (a: boolean | undefined, b: boolean | undefined): number =>
+  Number(b === true) - Number(a === true);
+
+/** Of equal objections, that of a source which vouches for the clock says best what is still missing. */
+const gravestOf = <S extends Source>(objections: readonly Raised<S>[]): Raised<S> | undefined =>
+  objections.toSorted(
+    (a, b) =>
+      gravestFirst(a.by.verdict.answer, b.by.verdict.answer) ||
+      objectionKinds.indexOf(a.kind) - objectionKinds.indexOf(b.kind) ||
+      trueFirst(factsOf(a.by).isClockVouched, factsOf(b.by).isClockVouched),
+  )[0];
+
+/** The best Yes or Provisional. An unsettled source waits for records that a later source of its TAA has already found wanting. */
+function bestCover<S extends Source>(sources: readonly S[]): S | undefined {
+  const showsGap = ({ verdict }: Source): boolean => !isCovered(verdict.answer) && !isUnrelated(verdict);
+  const isOvertaken = (cover: Source): boolean =>
+    !factsOf(cover).isSettled &&
+    ofSameTaa(cover, sources).some((other) => showsGap(other) && knowsMore(other, cover));
+  return sources
+    .filter((source) => isCovered(source.verdict.answer) && !isOvertaken(source))
+    .sort(bestCoverFirst)[0];
+}
+
+const bestCoverFirst = (a: Source, b: Source): number =>
+  leastGraveFirst(a.verdict.answer, b.verdict.answer) ||
+  overdueLast(a.verdict, b.verdict) ||
+  trueFirst(a.verdict.isConfirmed, b.verdict.isConfirmed) ||
+  trueFirst(factsOf(a).isRecorded, factsOf(b).isRecorded) ||
+  trueFirst(factsOf(a).isSettled, factsOf(b).isSettled) ||
+  Number((b.verdict.knownAt ?? 0n) - (a.verdict.knownAt ?? 0n));
+
+/** Nothing covers the token, and no objection counts. So the mildest source of a TAA that served says why nothing is shown. */
+function bestExplanation<S extends Source>(sources: readonly S[]): S | undefined {
+  const hasServed = (source: Source): boolean => isServed(serviceAmong(ofSameTaa(source, sources)));
+  return sources
+    .filter(({ verdict }) => !isCovered(verdict.answer))
+    .sort(
+      (a, b) =>
+        trueFirst(!isUnrelated(a.verdict), !isUnrelated(b.verdict)) ||
+        trueFirst(a.verdict.isSignerUnknown !== true, b.verdict.isSignerUnknown !== true) ||
+        trueFirst(hasServed(a), hasServed(b)) ||
+        leastGraveFirst(a.verdict.answer, b.verdict.answer),
+    )[0];
+}
+
+function addUp(sources: readonly Source[], inForce: readonly Raised[]): TokenFacts {
+  const all = sources.map(factsOf);
+  const dates = all.flatMap(({ doubtsAsOf }) => doubtsAsOf ?? []);
+  return {
+    key: all.find(({ key }) => key !== null)?.key ?? null,
+    service: serviceAmong(sources),
+    objections: inForce.map(({ by: _by, ...objection }) => objection),
+    isRecorded: all.some(({ isRecorded }) => isRecorded),
+    isClockVouched: all.some(({ isClockVouched }) => isClockVouched),
+    isSettled: all.some(({ isSettled }) => isSettled),
+    recoveries: Math.max(...all.map(({ recoveries }) => recoveries)),
+    doubtsAsOf: dates.length === 0 ? null : dates.reduce(max),
+  };
+}
+
+/** What any source knows beside the answer: a theft, the lists that could show a record, and an accuracy that only brackets can disprove. */
+function withRemarks(verdict: Verdict, sources: readonly Source[]): Verdict {
+  const verdicts = sources.map((source) => source.verdict);
+  const [theftReportedAt] = verdicts.flatMap((one) => one.theftReportedAt ?? []);
+  const missingLists = [...new Set(verdicts.flatMap((one) => one.missingLists ?? []))];
+  const told = {
+    ...(theftReportedAt !== undefined && { theftReportedAt }),
+    ...verdict,
+    ...(missingLists.length > 0 && verdict.facts?.isRecorded !== true && { missingLists }),
+  };
+  const isDisproved = verdicts.some(
+    ({ taa, reasons }) => taa === verdict.taa && hasReason(reasons, 'ACCURACY_DISPROVED'),
+  );
+  if (!isDisproved || verdict.basis === undefined) return told;
+  return { ...withReasons(told, [{ code: 'ACCURACY_DISPROVED' }]), isAccuracyDisproved: true };
+}

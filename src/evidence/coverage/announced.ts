@@ -1,0 +1,30 @@
+/**
+ * Recognises the tokens of a unit that is registered, but that no coverage statement names yet. An evidence file carries the certificates of
+ * such units, and anybody could have added them. So nothing of these certificates is kept but digests of their names, and the holder of
+ * such a token is only told when to ask again, or whom.
+ */
+
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { MAX_UNITS } from '../moment/units.js';
+import { readUnitCertificate, type TimeStampToken } from '../time-stamp-token.js';
+
+export type AnnouncedUnits = ReadonlySet<string>;
+
+const digestOfName = (issuer: Uint8Array, serial: bigint): string =>
+  hexOf(sha256(new TextEncoder().encode(`${hexOf(issuer)} ${serial.toString(16)}`)));
+
+/** @param certificates DER, in the order of their registration. A device has at most `MAX_UNITS` at a time */
+export function announcedUnits(certificates: readonly Uint8Array[]): AnnouncedUnits {
+  const units = certificates.slice(-MAX_UNITS).flatMap((der) => readUnitCertificate(der) ?? []);
+  return new Set(
+    units.flatMap(({ der, issuer, serial }) => [hexOf(sha256(der)), digestOfName(issuer, serial)]),
+  );
+}
+
+export function isAnnounced(units: AnnouncedUnits, { signer }: TimeStampToken): boolean {
+  const { certificateHash, issuer, serial } = signer;
+  if (units.size === 0) return false;
+  if (certificateHash !== null && units.has(hexOf(certificateHash.value))) return true;
+  return issuer !== null && serial !== null && units.has(digestOfName(issuer, serial));
+}
