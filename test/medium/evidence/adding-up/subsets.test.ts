@@ -1,0 +1,49 @@
+/** Every subset of the genuine files that a sender can have, beside the reader's current evidence and alone. */
+
+import test from 'ava';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { brokenLaws, Reader } from '../../../support/answers/adding-up/laws.js';
+import { proofOf } from '../../../support/answers/adding-up/served-tsa.js';
+import { worlds, type Dispute } from '../../../support/answers/adding-up/worlds.js';
+import { runs } from '../../../support/runs.js';
+
+/** Subsets as bit masks: all with at most two files, and then the others in a scattered order. */
+function subsetsOf(count: number): readonly number[] {
+  const all = Array.from({ length: 2 ** count }, (_, i) => (i * 2_731) % 2 ** count);
+  const isSmall = (mask: number): boolean => mask.toString(2).replaceAll('0', '').length <= 2;
+  const large = all.filter((mask) => !isSmall(mask));
+  return [...all.filter(isSmall), ...large.slice(0, runs(large.length, 40))];
+}
+
+/** Every third subset lies loose, and the others are proof files. */
+function filesOf({ genuine, token }: Dispute, mask: number): readonly Uint8Array[] {
+  const chosen = genuine.filter(({ files }, i) => (mask >> i) % 2 === 1 && files.length > 0);
+  const isLoose = (files: readonly Uint8Array[]): boolean =>
+    mask % 3 === 0 || files.some((file) => kindOfEvidence(file) === 'evidence');
+  return chosen.flatMap(({ files }) => (isLoose(files) ? files : [proofOf(token, files)]));
+}
+
+for (const [name, tell] of Object.entries(worlds))
+  test(`in the world ${name}, no subset of genuine files gives a wrong Yes, a wrong No or an omission`, async (t) => {
+    t.timeout(3_600_000);
+    const broken: string[] = [];
+    for (const dispute of await tell()) {
+      const reader = new Reader(dispute);
+      const current = dispute.current.flatMap(({ files }) => files);
+      const own = await reader.ask(current);
+      const whole = await reader.ask([...current, ...filesOf(dispute, 2 ** dispute.genuine.length - 2)]);
+      t.is(whole.answer, dispute.truth === 'unknown' ? 'noEvidence' : dispute.truth, dispute.title);
+      t.is(own.answer === 'yes', dispute.truth === 'yes' || dispute.truth === 'no', dispute.title);
+      for (const mask of subsetsOf(dispute.genuine.length)) {
+        const sent = filesOf(dispute, mask);
+        const beside = await reader.ask(mask % 2 === 0 ? [...current, ...sent] : [...sent, ...current]);
+        const laws = [
+          ...brokenLaws(dispute, own, beside),
+          ...brokenLaws(dispute, null, await reader.ask(sent)),
+        ];
+        const names = dispute.genuine.filter((_, i) => (mask >> i) % 2 === 1).map((one) => one.name);
+        broken.push(...laws.map((law) => `${law}: ${dispute.title}, with ${names.join(', ')}`));
+      }
+    }
+    t.deepEqual(broken.slice(0, 10), []);
+  });
