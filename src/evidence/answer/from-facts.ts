@@ -38,7 +38,9 @@ export function answerFromFacts<S extends Source>(sources: readonly S[]): Sum<S>
   const objection = forged ? undefined : gravestOf(inForce.filter((one) => counts(one, sources)));
   const decidedBy = forged ?? objection?.by ?? bestCover(sources) ?? bestExplanation(sources);
   if (decidedBy === undefined) return null;
-  const reasons = distinctReasons([...(objection?.reasons ?? []), ...decidedBy.verdict.reasons]);
+  // Beside another TAA, the reader must learn why this objection outweighs that TAA's answer.
+  const named = objection === undefined || isOfOneTaa(sources) ? [] : objection.reasons;
+  const reasons = distinctReasons([...named, ...decidedBy.verdict.reasons]);
   const verdict = { ...decidedBy.verdict, reasons, facts: addUp(sources, inForce) };
   return { decidedBy, verdict: withRemarks(verdict, sources) };
 }
@@ -47,6 +49,9 @@ const factsOf = ({ verdict }: Source): TokenFacts => verdict.facts ?? noFacts;
 
 const ofSameTaa = <S extends Source>(source: Source, sources: readonly S[]): readonly S[] =>
   sources.filter(({ verdict }) => verdict.taa === source.verdict.taa);
+
+const isOfOneTaa = (sources: readonly Source[]): boolean =>
+  sources.every(({ verdict }) => verdict.taa === sources[0]?.verdict.taa);
 
 /** A settled source has seen every stop and every failure. Of two others, that of the later history knows what became of the earlier one. */
 function knowsMore(one: Source, other: Source): boolean {
@@ -104,9 +109,8 @@ function objectionsInForce<S extends Source>(sources: readonly S[]): readonly Ra
 
 /** A TAA says No about every time after a TSA has left it. So against another TAA, only a TAA that served then can object. */
 function counts(raised: Raised, sources: readonly Source[]): boolean {
-  const own = ofSameTaa(raised.by, sources);
-  if (raised.counts === 'everywhere' || own.length === sources.length) return true;
-  return raised.counts === 'ifServed' && isServed(serviceAmong(own));
+  if (raised.counts === 'everywhere' || isOfOneTaa(sources)) return true;
+  return raised.counts === 'ifServed' && isServed(serviceAmong(ofSameTaa(raised.by, sources)));
 }
 
 export const isServed = (service: Service): boolean => service === 'proven' || service === 'betweenPeriods';

@@ -31,8 +31,8 @@ interface Declaration<S extends Subject> {
   readonly change: (difference: About<Difference, S>) => boolean;
   /** A story that has the difference. The sample includes this story. */
   readonly example: StoryName;
-  /** The most similar stories, in which the same change would be a fault. */
-  readonly neighbours: readonly [StoryName, ...StoryName[]];
+  /** The most similar stories, in which the same change would be a fault. Empty only for a change of words that is meant everywhere. */
+  readonly neighbours: readonly StoryName[];
 }
 
 export interface IntendedDifference extends Pick<

@@ -3,9 +3,68 @@
  * the parts of an entry. The commit that moves `LAST_RELEASE` empties this list.
  */
 
-import type { IntendedDifference } from './intended-difference.js';
+import type { AnswerResult } from './difference.js';
+import { intend, type IntendedDifference } from './intended-difference.js';
 
 /** The release that the list is about. */
 export const INTENDED_SINCE = '49ea5bf64';
 
-export const intendedDifferences: readonly IntendedDifference[] = [];
+const uneventful = { kind: 'stories', title: 'nothing happens around it' } as const;
+
+const sameAnswers = [
+  { before: 'yes', after: 'yes' },
+  { before: 'yesWithoutInterlock', after: 'yesWithoutInterlock' },
+  { before: 'provisional', after: 'provisional' },
+  { before: 'notShown', after: 'notShown' },
+  { before: 'inDoubt', after: 'inDoubt' },
+  { before: 'no', after: 'no' },
+  { before: 'altered', after: 'altered' },
+] as const;
+
+/** The advice to check again may gain its date. */
+const sentencesOf = ({ headline }: AnswerResult): readonly string[] =>
+  headline
+    .split(/\.(?: |$)/)
+    .map((sentence) => sentence.replace(/^(Check again with newer evidence) after .*/, '$1'));
+
+const adviceInHeadline = intend({
+  changelog: 'gives the same advice as `reasonCodes`',
+  subject: 'answer',
+  circumstances: () => true,
+  verdicts: sameAnswers,
+  change: ({ fields, released, current }) =>
+    fields.join() === 'headline' && sentencesOf(released).every((one) => sentencesOf(current).includes(one)),
+  example: uneventful,
+  neighbours: [],
+});
+
+const noAfterRecovery = intend({
+  changelog: 'After a recovery, files give a No only with complete doubts',
+  subject: 'answer',
+  circumstances: ({ facts, evidence }) => facts.hasRecovery === true && evidence !== 'from the log',
+  verdicts: [
+    { before: 'no', after: 'notShown' },
+    { before: 'no', after: 'inDoubt' },
+  ],
+  change: ({ current: { judgement } }) => judgement?.ok === true && judgement.mayBeForbidden === true,
+  example: { kind: 'histories', seed: 28 },
+  neighbours: [uneventful, { kind: 'histories', seed: 331 }],
+});
+
+const wordsAfterRecovery = intend({
+  changelog: 'the later history explains an answer that two histories give',
+  subject: 'answer',
+  circumstances: ({ facts }) => facts.hasRecovery === true,
+  verdicts: sameAnswers,
+  change: ({ evidence, current }) =>
+    evidence.startsWith('early and ') ||
+    current.headline.includes('the cluster was recovered, and no current doubts'),
+  example: { kind: 'histories', seed: 40 },
+  neighbours: [uneventful, { kind: 'histories', seed: 331 }],
+});
+
+export const intendedDifferences: readonly IntendedDifference[] = [
+  adviceInHeadline,
+  noAfterRecovery,
+  wordsAfterRecovery,
+];
