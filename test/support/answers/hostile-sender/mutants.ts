@@ -31,9 +31,9 @@ export const interfaceMutants: readonly InterfaceMutant[] = [
   {
     bug: 'the page takes a file for evidence whenever its contents look like that',
     file: 'src/verifier/pages/checking.js',
-    find: "kind === 'genesis' && isGenesisName(name)",
+    find: "file.kind === 'genesis' && isGenesisName(file.name)",
     replace:
-      "!['document', 'token', 'unknown'].includes(kind) && !/[.](proof|evidence|tokens|doubts|bracket|supplement)$/.test(name)",
+      "!['document', 'token', 'unknown'].includes(file.kind) && !/[.](proof|evidence|tokens|doubts|bracket|supplement)$/.test(file.name)",
   },
   {
     bug: 'check skips loose brackets and doubts files',
@@ -50,9 +50,9 @@ export const interfaceMutants: readonly InterfaceMutant[] = [
   },
   {
     bug: 'a damaged token in a ZIP file counts against any document',
-    file: 'src/verifier/documents/pairing/outsiders.js',
-    find: 'return hasOtherStamp ?',
-    replace: 'return false ?',
+    file: 'src/verifier/documents/pairing/counting.js',
+    find: '!this.#mayDisagree()',
+    replace: 'true',
   },
   {
     bug: 'an answer that can never become final is not overdue',
