@@ -42,7 +42,7 @@ import { isConfirmed } from '../moment/recording.js';
 import {
   causesFirst,
   findReason,
-  hasReason,
+  areSameReasons,
   type Reason,
   type ReasonCode,
   type Refusal,
@@ -95,12 +95,21 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
     ...(signer === null ? [] : [notChecked]),
   ];
   const reasons = momentReasons(judged);
-  const genuine = findReason(reasons, 'EVIDENCE_GENUINE');
-  const cause = genuine === undefined ? momentCause(judged) : [genuine];
-  const rest = reasons.filter(({ code }) => !hasReason(cause, code) && !IN_HEADLINE.includes(code));
+  const cause = headlineCause(judged, reasons);
+  const isInHeadline = (reason: Reason): boolean =>
+    IN_HEADLINE.includes(reason.code) || cause.some((one) => areSameReasons([one], [reason]));
+  const rest = reasons.filter((reason) => !isInHeadline(reason));
   const shown = signer === null ? judged.answer : shownAnswer(judged.answer, isConfirmed(judged.record));
   const headline = { cause, further: causesFirst(rest), shown };
   return { ...describe(judged, headline, name ?? tsaNameIn(judged)), lines };
+}
+
+/** What follows the answer in the first sentence. */
+function headlineCause(judged: JudgedMoment, reasons: readonly Reason[]): readonly Reason[] {
+  const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
+  if (doubt !== undefined) return doubtReasons(doubt, judged.leapTable);
+  const genuine = findReason(reasons, 'EVIDENCE_GENUINE');
+  return genuine === undefined ? momentCause(judged) : [genuine];
 }
 
 /** What `describe` says in its own place: what the parts of a covered answer show, what they lack, and a contradiction. */

@@ -21,11 +21,9 @@ const sameAnswers = [
   { before: 'altered', after: 'altered' },
 ] as const;
 
-/** The advice to check again may gain its date. */
+/** The advice to check again may gain its date, or give way to better advice. Every other sentence must stay. */
 const sentencesOf = ({ headline }: AnswerResult): readonly string[] =>
-  headline
-    .split(/\.(?: |$)/)
-    .map((sentence) => sentence.replace(/^(Check again with newer evidence) after .*/, '$1'));
+  headline.split(/\.(?: |$)/).filter((sentence) => sentence !== 'Check again with newer evidence');
 
 const adviceInHeadline = intend({
   changelog: 'gives the same advice as `reasonCodes`',
@@ -63,8 +61,23 @@ const wordsAfterRecovery = intend({
   neighbours: [uneventful, { kind: 'histories', seed: 331 }],
 });
 
+const earlierHistoryKnowsLess = intend({
+  changelog: 'A bracket from before a recovery takes no Provisional away',
+  subject: 'answer',
+  circumstances: ({ facts, evidence }) => facts.hasRecovery === true && evidence.startsWith('early and '),
+  verdicts: [
+    { before: 'notShown', after: 'provisional' },
+    { before: 'inDoubt', after: 'provisional' },
+  ],
+  change: ({ evidence, releasedWith }) =>
+    releasedWith(evidence === 'early and other' ? 'other' : 'own') === 'provisional',
+  example: { kind: 'histories', seed: 122 },
+  neighbours: [uneventful, { kind: 'histories', seed: 331 }],
+});
+
 export const intendedDifferences: readonly IntendedDifference[] = [
   adviceInHeadline,
   noAfterRecovery,
   wordsAfterRecovery,
+  earlierHistoryKnowsLess,
 ];

@@ -49,7 +49,7 @@ for (const [name, tell] of Object.entries(worlds).slice(0, runs(4, 3)))
         const made = selfMade(original, dispute);
         const donors = [...made, ...others.slice(0, 1), ...others.slice(-1)];
         const changes = [...withEachFieldChanged(original, donors)].filter(
-          ({ how }, i) => /^(certificates|units)/.test(how) || i % runs(1, 25) === 0,
+          ({ how }, i) => /^(certificates\.0|units) /.test(how) || i % runs(1, 120) === 0,
         );
         for (const { how, file } of [...changes, ...made.map((one) => ({ how: 'self-made', file: one }))]) {
           const beside = await reader.ask([file, ...current]);

@@ -12,7 +12,7 @@ function subsetsOf(count: number): readonly number[] {
   const all = Array.from({ length: 2 ** count }, (_, i) => (i * 2_731) % 2 ** count);
   const isSmall = (mask: number): boolean => mask.toString(2).replaceAll('0', '').length <= 2;
   const large = all.filter((mask) => !isSmall(mask));
-  return [...all.filter(isSmall), ...large.slice(0, runs(large.length, 40))];
+  return [...all.filter(isSmall), ...large.slice(0, runs(large.length, 20))];
 }
 
 /** Every third subset lies loose, and the others are proof files. */

@@ -63,7 +63,7 @@ export const interfaceMutants: readonly InterfaceMutant[] = [
   {
     bug: 'an outdated doubts file counts as a lost history',
     file: 'src/evidence/doubts/histories.js',
-    find: '!hasSurvived(earlier, newest)',
+    find: 'further.length === 0',
     replace: 'true',
   },
 ];
