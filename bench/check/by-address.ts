@@ -22,7 +22,9 @@ import { stampHours } from '../../test/support/evidence/hours-of-documents.js';
 import { privateCa } from '../../test/support/node/runtime/delivery/private-ca.js';
 import { inBrowser } from '../growth/browser.js';
 import { compared, inTurns, type Build, type Figures } from '../support/builds.js';
+import { BenchError } from '../support/errors.js';
 import { print } from '../support/print.js';
+import { rounded } from '../support/statistics.js';
 import { timedCheck } from './timed.js';
 
 const ROUND_TRIP_MS = 30;
@@ -136,17 +138,24 @@ export async function measureOnPage(
     const { folderPage } = await build.import<typeof Pages>('src/verifier/pages/pages.js');
     writeFileSync(join(www, 'check.html'), folderPage(genesisFile));
     let longestFreezeMs = 0;
-    const { cpuSeconds, peakMiB } = await inBrowser(async (page) => {
+    const load = async (page: Page): Promise<void> => {
       await page.goto(`http://127.0.0.1:${port}/check.html`);
+      await page.getByText('No files yet').waitFor();
       await page.evaluate(WATCH_FREEZES);
+    };
+    const check = async (page: Page): Promise<number> => {
       await page.setInputFiles('#folder', documents);
       await until(page, "!document.querySelector('#lists').hidden");
       await page.locator('#lists button').click();
-      await until(page, `document.querySelector('#verdict').textContent.includes(': ${files} Yes.')`);
+      await until(page, "!document.querySelector('#result').hidden");
+      const banner = await page.locator('#verdict').innerText();
+      if (!new RegExp(`: ${files} Yes(, by audits)?\\.`).test(banner))
+        throw new BenchError(`not every document got its Yes: ${banner}`);
       longestFreezeMs = await page.evaluate<number>(LONGEST_FREEZE);
       return files;
-    });
-    return { cpuSeconds, peakMiB, longestFreezeMs };
+    };
+    const { cpuSeconds, peakMiB } = await inBrowser(check, load);
+    return { cpuSeconds: rounded(cpuSeconds), peakMiB, longestFreezeMs };
   });
 }
 

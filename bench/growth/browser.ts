@@ -20,12 +20,20 @@ import type { Cost, Trial } from './trial.js';
 /** Even a build whose cost is quadratic must get its figure. */
 const TIMEOUT_MS = 900_000;
 
-/** Measures all processes of a new browser, without its start. @param work returns how much it has done */
-export async function inBrowser(work: (page: Page) => Promise<number>): Promise<Cost> {
+/**
+ * Measures all processes of a new browser, without its start.
+ * @param work returns how much it has done
+ * @param prepare is not measured
+ */
+export async function inBrowser(
+  work: (page: Page) => Promise<number>,
+  prepare?: (page: Page) => Promise<void>,
+): Promise<Cost> {
   const browser = await startBrowser();
   try {
     const page = await browser.newPage({ locale: 'en-GB' });
     page.setDefaultTimeout(TIMEOUT_MS);
+    await prepare?.(page);
     const session = await browser.newBrowserCDPSession();
     const listProcesses = async () => (await session.send('SystemInfo.getProcessInfo')).processInfo;
     const before = new Map((await listProcesses()).map(({ id, cpuTime }) => [id, cpuTime]));

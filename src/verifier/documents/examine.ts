@@ -6,6 +6,7 @@ import { revisionComparer } from './pdf/revisions.js';
 import { examineLink, examineStampFile, type Link } from './pairing/detached.js';
 import type { Digests } from './pairing/digests.js';
 import { requireFewSignatures } from './limits.js';
+import { recall } from './memory.js';
 import { isPdfName, withoutExtension } from './names.js';
 import { containerNotOpened, outcomeOfError, outcomes, unlessUnreadable, unsupported } from './outcomes.js';
 import { isCutOff } from './pdf/cut-off.js';
@@ -79,7 +80,9 @@ export async function examineDocument(
       requireFewSignatures(found.length);
       const beside = await examineLinks(found, { file, source, digests });
       const inside: readonly Found[] = isSearched
-        ? await examineSource(file.name, source).catch((error: unknown) => [outcomeOfError(error)])
+        ? await recall(file, 'stamps inside', () => examineSource(file.name, source)).catch(
+            (error: unknown) => [outcomeOfError(error)],
+          )
         : [];
       const outer = beside.filter(isFinding);
       const inner = inside.filter(isFinding);
@@ -87,7 +90,9 @@ export async function examineDocument(
         outer.some(isStamp) ? lacksOnlyStamp(finding) : isUnopened(finding) && inner.length > 1;
       const bare = (await examineLinks(bareLinks, { file, source, digests })).flatMap(asBareSignature);
       const signedEnds = inside.filter(isOfSignature).map(({ revisionEnd = source.size }) => revisionEnd);
-      const compare = revisionComparer(source, new Set(signedEnds));
+      const compareAfter = revisionComparer(source, new Set(signedEnds));
+      const compare: typeof compareAfter = (end) =>
+        recall(file, `revisions after ${end} with ${signedEnds.join()}`, () => compareAfter(end));
       // The stamps come first, so that signatures cannot use up the limits of the comparison.
       const findings = await withLaterRevisions([...outer, ...inner.filter((one) => !isMoot(one))], compare);
       const signatures = await withLaterRevisions(
@@ -95,7 +100,7 @@ export async function examineDocument(
         compare,
       );
       return {
-        findings: isSearched ? await withCut(findings, source) : findings,
+        findings: isSearched ? await withCut(findings, file, source) : findings,
         signatures,
         warnings: [
           ...signatures.flatMap(warningsOfSignature),
@@ -120,12 +125,14 @@ export async function examineDocument(
 /** A PDF has its stamps at its end, so a download that was interrupted looks unstamped or edited. */
 async function withCut(
   findings: readonly StampFinding[],
+  file: DocumentFile,
   source: ByteSource,
 ): Promise<readonly StampFinding[]> {
   const lacksStamp = findings.every((finding) => findFault(finding)?.answer === 'noStamp');
   const isDamaged = (finding: StampFinding): boolean =>
     isAltered(finding) || (!isStamp(finding) && finding.answer === 'unreadable');
-  if (!(lacksStamp || findings.some(isDamaged)) || !(await isCutOff(source))) return findings;
+  if (!(lacksStamp || findings.some(isDamaged)) || !(await recall(file, 'cut off', () => isCutOff(source))))
+    return findings;
   if (lacksStamp) return [outcomes.cutOff, ...findings];
   return findings.map((finding) =>
     isDamaged(finding)

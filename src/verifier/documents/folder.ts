@@ -1,5 +1,6 @@
 /** Opens the ZIP files among the files that a person gave, and reads their names. ../examination/roles.ts decides what each file is. */
 
+import { recall } from './memory.js';
 import { isEvidenceName, isSkippedName, mayBeStampName, PROOF_EXTENSION } from './names.js';
 import { outcomeOfError, outcomes, unlessUnreadable } from './outcomes.js';
 import type { Pairs } from './pairing/pairs.js';
@@ -39,7 +40,7 @@ export async function openFolder(given: readonly DocumentFile[]): Promise<Folder
     // Files of Office are ZIP files too, but people mean them as one document.
     if (!isAsked(file) || !/\.zip$/i.test(file.name) || isSkippedName(file.name)) continue;
     try {
-      const entries = await filesInZip(file);
+      const entries = await recall(file, 'entries', () => filesInZip(file));
       for (const inner of entries) {
         files.push(inner);
         containers.set(inner, file);
@@ -75,4 +76,4 @@ function proofsBeside(given: readonly DocumentFile[]): ReadonlySet<DocumentFile>
 
 /** A name like `._invoice.pdf` must not hide a document. */
 const isPdf = async (file: DocumentFile): Promise<boolean> =>
-  (await unlessUnreadable(withOpenFile(file, hasPdfHeader))) === true;
+  (await unlessUnreadable(recall(file, 'PDF header', () => withOpenFile(file, hasPdfHeader)))) === true;

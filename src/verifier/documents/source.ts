@@ -2,6 +2,7 @@
 
 import { createHasher, type HashName } from '#base/crypto.js';
 import { messageOf } from '#base/thrown.js';
+import type { FileMemory } from './memory.js';
 
 /** Random access to the bytes of a file, so that a large document need not be in memory. */
 export interface ByteSource {
@@ -19,6 +20,8 @@ export interface DocumentFile {
   readonly isNeighbour?: boolean;
   /** The name under which it was given, if `name` was changed because another file bore that name already. */
   readonly givenName?: string;
+  /** What earlier checks have found in it. */
+  readonly memory?: FileMemory;
   open(): Promise<ByteSource>;
 }
 
@@ -57,7 +60,7 @@ export async function withOpenFile<T>(
   file: DocumentFile,
   work: (source: ByteSource) => Promise<T>,
 ): Promise<T> {
-  const opened = await reading(() => file.open());
+  const opened = await reading(() => file.memory?.open(file) ?? file.open());
   const { size } = opened;
   const read = async (offset: number, length: number): Promise<Uint8Array> => {
     const bytes = await reading(() => opened.read(offset, length));
@@ -71,11 +74,13 @@ export async function withOpenFile<T>(
   }
 }
 
-/** The same for work that needs all bytes: a small file is read only once. @throws ReadError */
-export const withSource = <T>(file: DocumentFile, work: (source: ByteSource) => Promise<T>): Promise<T> =>
-  withOpenFile(file, async (source) =>
+/** The same for work that needs all bytes: a small file is read only once. A file that was read before may need no reading at all. @throws ReadError */
+export function withSource<T>(file: DocumentFile, work: (source: ByteSource) => Promise<T>): Promise<T> {
+  if (file.memory?.size != null) return withOpenFile(file, work);
+  return withOpenFile(file, async (source) =>
     work(source.size <= CHUNK_BYTES ? bytesSource(await source.read(0, source.size)) : source),
   );
+}
 
 /** The bytes from `start` up to `end`, as far as the source has them. */
 export function readBetween(source: ByteSource, start: number, end: number): Promise<Uint8Array> {

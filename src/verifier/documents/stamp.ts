@@ -104,9 +104,11 @@ export const weakHash = ({ hashOid, isShakeOfMlDsa }: Imprint): Fault | null =>
 
 export async function examineToken(
   kind: StampKind,
-  bytes: Uint8Array,
+  found: Uint8Array,
   compare: (imprint: Imprint) => Promise<Outcome | null>,
 ): Promise<StampFinding> {
+  // A finding is kept longer than its file, and a view would keep all the bytes of that file.
+  const bytes = new Uint8Array(found);
   const token = readToken(bytes);
   if ('fault' in token) return outcomeOfFault(token);
   return { kind, bytes, token, time: token.time, fault: await compare(readTstInfo(token.info)) };

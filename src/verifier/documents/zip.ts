@@ -62,7 +62,9 @@ export async function filesInZip(zip: DocumentFile): Promise<readonly DocumentFi
     const name = `${zip.name}/${nameOf(entry).replaceAll('\\', '/')}`;
     const open = (): Promise<ByteSource> =>
       withOpenFile(zip, (source) => unpack(source, entry)).then(bytesSource);
-    return name.endsWith('/') && entry.size === 0 ? [] : [{ name, open }];
+    return name.endsWith('/') && entry.size === 0
+      ? []
+      : [{ name, open, ...(zip.memory && { memory: zip.memory.forPart() }) }];
   });
 }
 

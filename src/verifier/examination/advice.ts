@@ -12,6 +12,8 @@ import type { CheckRecord, RefusedEvidence } from '../documents/record.js';
 import { collectMissingLists, type DocumentResult } from '../documents/rows.js';
 
 export type FileProblem =
+  /** A document has no stamp. Its stamp file may have been forgotten. */
+  | 'noStamp'
   /** A document has no stamp, and a proof file has no token. The token was probably forgotten. */
   | 'stampFileMissing'
   /** A stamp file is empty or cut off. */
@@ -77,7 +79,8 @@ function problemOfDocument(
   const stampFiles = (rowAnswer: string): readonly string[] =>
     rows.filter((row) => row.document !== null && row.answer === rowAnswer).map((row) => row.file);
   if (answer === 'contentMissing') return { problem: 'documentMissing', files: [file] };
-  if (answer === 'noStamp' && strayProofs.size > 0) return { problem: 'stampFileMissing', files: [file] };
+  if (answer === 'noStamp')
+    return { problem: strayProofs.size > 0 ? 'stampFileMissing' : 'noStamp', files: [file] };
   if (answer === 'unreadable') {
     const broken = rows.filter((row) => row.time === null && isTokenName(row.file)).map((row) => row.file);
     if (broken.length > 0) return { problem: 'stampFileUnreadable', files: broken };

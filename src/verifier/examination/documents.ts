@@ -34,6 +34,8 @@ export interface DocumentsRequest extends CheckOptions, SortOptions {
   readonly withLog?: (taa: TaaPool, files: FilesOfTaa) => TaaEvidence;
   /** For a reader who fetches published files. Its hourly lists are fetched several at once. */
   readonly isUnfetched?: IsUnfetched | undefined;
+  /** In place of a search of the files, which would read them once more. */
+  readonly findTokens?: (folder: Folder) => AsyncIterable<TimeStampToken>;
 }
 
 export interface FileRoles extends EvidenceRoles, Pick<Circumstances, 'refusedEvidence'> {}
@@ -53,7 +55,7 @@ export interface DocumentsExamination extends Pick<TokenEvidence, 'partsFor'> {
 export async function examineDocuments(request: DocumentsRequest): Promise<DocumentsExamination> {
   const { evidence, withLog = (_taa: TaaPool, files: FilesOfTaa): TaaEvidence => files } = request;
   const { folder, renamed, unread, summaries } = await sortFiles(request.folder, evidence, request);
-  evidence.expect(() => tokensIn(folder));
+  evidence.expect(() => (request.findTokens ?? tokensIn)(folder));
   const ofTaas = combineTaas(evidence.pools.all.map((taa) => withLog(taa, evidence.of(taa))));
   const judge = request.isUnfetched === undefined ? ofTaas.judge : withFetchingHints(ofTaas.judge, evidence);
   /** The hexadecimal hash of each token, also of one that lies outside the period. */

@@ -17,6 +17,7 @@ import { evidenceKinds } from '#evidence/file-kinds.js';
 import { GenesisError } from '#evidence/genesis.js';
 import type { CheckOptions } from '../documents/check.js';
 import { isAsked, type Folder } from '../documents/folder.js';
+import { recall } from '../documents/memory.js';
 import { isGenesisName, isPdfName, isTokenName, namesakeFinder } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { pairFolder, type Pairs } from '../documents/pairing/pairs.js';
@@ -145,7 +146,9 @@ function filesOfUnknownRole({ files, evidence, zips }: Folder, pairs: Pairs): re
 async function recogniseEvidenceIn(file: DocumentFile): Promise<Recognised | null> {
   const found = await unlessUnreadable(
     withOpenFile(file, async (source) => {
-      const mayBe = source.size <= MAX_PROOF_BYTES && mayBeEvidence(await readBetween(source, 0, HEAD_BYTES));
+      const beginsLikeEvidence = async (): Promise<boolean> =>
+        mayBeEvidence(await readBetween(source, 0, HEAD_BYTES));
+      const mayBe = source.size <= MAX_PROOF_BYTES && (await recall(file, 'head', beginsLikeEvidence));
       return mayBe ? recognise(await source.read(0, source.size)) : null;
     }),
   );

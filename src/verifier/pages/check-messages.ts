@@ -5,6 +5,7 @@ import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
 import {
   bilingual,
+  counted,
   joinSentences,
   untranslated,
   type Bilingual,
@@ -16,7 +17,7 @@ import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { closingLines } from '#evidence/messages/details/closing.js';
 import { timeText } from '../documents/output/table.js';
 import { reportTitle } from '../documents/output/report/check-report.js';
-import type { Headline } from '../documents/output/report/markup.js';
+import type { Banner } from './banner/banner.js';
 import { fingerprintLabel } from './page-messages.js';
 
 export const checkWords = {
@@ -67,6 +68,8 @@ export const checkWords = {
   files: bilingual('Your files', '選択したファイル'),
   remove: bilingual('Remove', '外す'),
   save: bilingual('Save as CSV', 'CSV で保存'),
+  previous: bilingual('Previous documents', '前の文書'),
+  next: bilingual('Next documents', '次の文書'),
   print: bilingual('Print the report', '報告書を印刷'),
   clear: bilingual('Start again', '選択を解除'),
   fetchLists: bilingual('Fetch the lists', '一覧を取得'),
@@ -86,9 +89,19 @@ export const headlines = {
     tone: 'doubt',
     title: bilingual('The period ends before it begins', '終了日が開始日より前です'),
     lead: bilingual(
-      'Correct or clear one of the two days.',
-      'いずれかの日付を修正するか、空欄にしてください。',
+      'Correct one of the two days under “More options”, or press “Show all dates”.',
+      '「詳細設定」でいずれかの日付を修正するか、「期間の指定を解除」を押してください。',
     ),
+    action: { is: 'clearPeriod' },
+  },
+  cancelled: {
+    tone: 'plain',
+    title: bilingual('The check was cancelled', '検証を中止しました'),
+    lead: bilingual(
+      'To go on with the same files, press “Check again”.',
+      '同じファイルの検証を続けるには、「もう一度検証」を押してください。',
+    ),
+    action: { is: 'checkAgain' },
   },
   folderRefused: {
     tone: 'doubt',
@@ -114,19 +127,30 @@ export const headlines = {
       'ファイルに問題があることを示すものではありません。taactl check か taactl cert verify で検証してください。',
     ),
   },
-} as const satisfies Record<string, Headline>;
+} as const satisfies Record<string, Banner>;
 
-export const fetchingHeadline: Headline = {
+export const fetchingHeadline: Banner = {
   tone: 'plain',
   title: bilingual('Fetching the evidence …', '証拠を取得しています…'),
   lead: untranslated(''),
+  action: { is: 'cancel' },
 };
 
-export const progressHeadline = (done: number, total: number): Headline => ({
+/** @param lists how many hourly lists the check has sought on the server */
+export const progressHeadline = (done: number, total: number, lists = 0): Banner => ({
   tone: 'plain',
   title: bilingual('Checking …', '検証しています…'),
-  lead: bilingual(`${done} of ${total} files`, `${total} ファイル中 ${done} ファイル`),
+  lead:
+    lists === 0
+      ? bilingual(`${done} of ${total} files`, `${total} ファイル中 ${done} ファイル`)
+      : bilingual(
+          `${done} of ${total} files, ${counted(lists, 'hourly list')}`,
+          `${total} ファイル中 ${done} ファイル、一覧 ${lists} 個`,
+        ),
+  action: { is: 'cancel' },
 });
+
+export const folderWord = bilingual('Folder', 'フォルダ');
 
 function spanText({ span }: EvidenceSummary): Bilingual {
   if (span === null)

@@ -9,7 +9,9 @@ import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { CheckOptions } from '../documents/check.js';
 import type { TaaEvidence } from '../documents/combine-taas.js';
-import { openFolder } from '../documents/folder.js';
+import { examineFolder } from '../documents/examine-folder.js';
+import { openFolder, type Folder } from '../documents/folder.js';
+import { isStamp } from '../documents/stamp.js';
 import { isGenesisName, systemFolderAround } from '../documents/names.js';
 import { trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
 import type { IsUnfetched } from '../documents/unfetched.js';
@@ -48,6 +50,8 @@ export interface PageCheck
     Pick<OpenedPage, 'pools'> {
   readonly files: readonly PageFile[];
   readonly trusted: readonly TrustedGenesis[];
+  /** Is awaited before each verdict. It may end the check by throwing. */
+  readonly beforeVerdict?: () => Promise<void>;
   readonly findList?: ListFinder | undefined;
   readonly isUnfetched?: IsUnfetched | undefined;
   /** The evidence files that the page has fetched. */
@@ -64,13 +68,14 @@ export interface CheckedOnPage {
   readonly tokens: readonly TimeStampToken[];
 }
 
-/** @throws only what `onProgress` throws */
+/** @throws only what `onProgress`, `beforeVerdict` or `findList` throws */
 export async function checkOnPage({
   files: chosen,
   trusted,
   pools: ofPage,
   findList,
   isUnfetched,
+  beforeVerdict,
   fetched,
   outsideDateRoots,
   ...options
@@ -94,7 +99,8 @@ export async function checkOnPage({
   const tokens = new Set<TimeStampToken>();
   const withLog = (_taa: unknown, ofFiles: TaaEvidence): TaaEvidence => ({
     ...ofFiles,
-    judge: (token, bytes) => {
+    judge: async (token, bytes) => {
+      await beforeVerdict?.();
       if (fetched !== undefined) tokens.add(token);
       return ofFiles.judge(token, bytes);
     },
@@ -107,6 +113,7 @@ export async function checkOnPage({
     withHashes: true,
     withLog,
     isUnfetched,
+    findTokens: (sorted) => tokensByExamining(sorted, options.onProgress),
   });
   const record = await recordExamination(examination, {
     ...options,
@@ -121,4 +128,16 @@ export async function checkOnPage({
     unfoundLists: [...evidence.unfoundLists].sort(),
     tokens: [...tokens],
   };
+}
+
+/** The page's files remember what is found in them, so the documents that are examined ahead here are not examined again. */
+async function* tokensByExamining(
+  folder: Folder,
+  onProgress: CheckOptions['onProgress'],
+): AsyncGenerator<TimeStampToken, void> {
+  for await (const { findings } of examineFolder(folder, () => null, {
+    withHashes: true,
+    ...(onProgress && { onProgress }),
+  }))
+    for (const { token } of findings.filter(isStamp)) yield token;
 }

@@ -12,6 +12,7 @@ import { md5 as legacyMd5, ripemd160, sha1 } from '@noble/hashes/legacy.js';
 import * as sha2 from '@noble/hashes/sha2.js';
 import { sha3_256, sha3_384, sha3_512, shake256 as nobleShake256 } from '@noble/hashes/sha3.js';
 import { concat, equalBytes } from '#base/bytes.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
 import type * as OfNode from '#base/crypto.js';
 import { DerReader, derNull, octetString, oid, sequence, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
@@ -45,8 +46,18 @@ export const md5: typeof OfNode.md5 = (data) => legacyMd5(data);
 export const aesCbc: typeof OfNode.aesCbc = (direction, key, iv, blocks) =>
   cbc(key, iv, { disablePadding: true })[direction](blocks);
 
+/** Each new answer of the page verifies the same tokens and evidence again, and a signature costs a script milliseconds. */
+const MAX_REMEMBERED_SIGNATURES = 100_000;
+
+/** @param scheme names everything besides the three byte strings on which the result depends */
+const isSignedOnce = remembering(
+  (_scheme: string, spki: Uint8Array, _signed: Signed, holds: (key: Key) => boolean) => withKey(spki, holds),
+  (scheme, spki, signed) => [spki, ...signed].map(contentKey).join('') + scheme,
+  MAX_REMEMBERED_SIGNATURES,
+);
+
 export const isTokenSigned: typeof OfNode.isTokenSigned = (name, spki, message, signature, pssSaltBytes) =>
-  withKey(spki, (key) => {
+  isSignedOnce(`token ${name} ${pssSaltBytes}`, spki, [message, signature], (key) => {
     const signed = [message, signature] as const;
     if (pssSaltBytes !== undefined) return key.type === 'rsa' && isPssSigned(key, name, pssSaltBytes, signed);
     return key.type === 'rsa'
@@ -59,7 +70,7 @@ export const holdsDigestInfo: typeof OfNode.holdsDigestInfo = (spki, digestInfo,
 
 export const nodeVerifier: OfNode.SignatureVerifier = {
   verify: (algorithm, spki, ...signed) =>
-    withKey(spki, (key) => {
+    isSignedOnce(algorithm, spki, signed, (key) => {
       switch (algorithm) {
         case 'ed25519':
           return key.type === 'ed25519' && isEd25519Signed(key.point, signed);

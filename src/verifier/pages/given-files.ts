@@ -6,6 +6,7 @@ import { looksLikeCborMap } from '#evidence/file-kinds.js';
 import { openEnvelope } from '#evidence/token/envelope.js';
 import { tokenFaults, type TokenFault } from '#evidence/token/faults.js';
 import { openFolder } from '../documents/folder.js';
+import { recall } from '../documents/memory.js';
 import { baseName, isEvidenceName, isPdfName, kindByName } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { pairFolder } from '../documents/pairing/pairs.js';
@@ -98,7 +99,9 @@ export async function findPrintedCertificate(
     (one) => ['document', 'token'].includes(one.kind) || mayBeDocument(one),
   );
   if (file?.kind !== 'document' || second !== undefined) return null;
-  const { evidence, isStamped, holdsOnlyCertificate } = await readPrintedCertificate(file);
+  const { evidence, isStamped, holdsOnlyCertificate } = await recall(file, 'printed certificate', () =>
+    readPrintedCertificate(file),
+  );
   return holdsOnlyCertificate && !isStamped ? evidence : null;
 }
 

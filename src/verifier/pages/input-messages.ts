@@ -56,8 +56,8 @@ export const inputProblemMessages: Readonly<
   knownFiles: [
     bilingual('A file is not understood', '検証できないファイルがあります'),
     bilingual(
-      'This file is damaged, of a newer version, or no evidence of a TAA. Remove it to verify the others. If it is a document, add its proof file.',
-      '破損しているか、新しい版の形式であるか、TAA の証拠ではありません。一覧から外すと、残りのファイルを検証します。文書の場合は、その証明ファイルを追加してください。',
+      'This file is damaged, of a newer version, or no evidence of a TAA. Press “Remove” to verify the others, or add its proof file if it is a document.',
+      '破損しているか、新しい版の形式であるか、TAA の証拠ではありません。「外す」を押して残りのファイルを検証するか、文書の場合はその証明ファイルを追加してください。',
     ),
   ],
   evidence: [
@@ -77,22 +77,22 @@ export const inputProblemMessages: Readonly<
   readableGenesis: [
     bilingual('The genesis cannot be read', 'ジェネシスを読み込めません'),
     bilingual(
-      'This file is empty, cut off or no genesis. Remove it, and get the file “genesis” again from the TAA.',
-      '空であるか、途中で切れているか、ジェネシスではありません。一覧から外し、ファイル「genesis」を TAA から入手し直してください。',
+      'This file is empty, cut off or no genesis. Press “Remove”, and get the file “genesis” again from the TAA.',
+      '空であるか、途中で切れているか、ジェネシスではありません。「外す」を押し、ファイル「genesis」を TAA から入手し直してください。',
     ),
   ],
   ownProof: [
     bilingual('The proof file is for another time-stamp', '別のタイムスタンプの証明ファイルです'),
     bilingual(
-      'Remove this file. Ask the sender or the TSA for the proof file of your document, and add both here.',
-      'このファイルを外してください。お手元の文書の証明ファイルを提供者か TSA に請求し、文書とあわせて追加してください。',
+      'Press “Remove”. Ask the sender or the TSA for the proof file of your document, and add both here.',
+      '「外す」を押してください。お手元の文書の証明ファイルを提供者か TSA に請求し、文書とあわせて追加してください。',
     ),
   ],
   ownGenesis: [
     bilingual('This page trusts another TAA', 'このページの対象ではない TAA のジェネシスです'),
     bilingual(
-      'The genesis file that you added is not that of the TAA of this page. Remove it, or use the page of its TAA.',
-      '追加されたジェネシスは、このページの TAA のものではありません。一覧から外すか、その TAA のページをご利用ください。',
+      'The genesis file that you added is not that of the TAA of this page. Press “Remove”, or use the page of its TAA.',
+      '追加されたジェネシスは、このページの TAA のものではありません。「外す」を押すか、その TAA のページをご利用ください。',
     ),
   ],
   fingerprint: [
@@ -112,8 +112,8 @@ export const inputProblemMessages: Readonly<
   fingerprintForPrinted: [
     bilingual('Type the fingerprint of the TAA', 'TAA の識別値を入力してください'),
     bilingual(
-      'An audit certificate is attached to this PDF. To verify the certificate, type the fingerprint that the TAA publishes. Take it from the TAA, and not from the PDF or its sender.',
-      'この PDF には時刻差証明書が添付されています。検証するには、TAA が公表している識別値を入力してください。識別値は、この PDF やその提供者からではなく、TAA の公表資料から転記してください。',
+      'An audit certificate is attached to this PDF. To verify the certificate, take the fingerprint from the TAA itself, and not from the PDF or its sender.',
+      'この PDF には時刻差証明書が添付されています。検証に使う識別値は、この PDF やその提供者からではなく、TAA の公表資料から転記してください。',
     ),
   ],
   moment: [
@@ -126,7 +126,7 @@ export const inputProblemMessages: Readonly<
   document: [
     bilingual('Which document?', '文書を指定してください'),
     bilingual(
-      'Add the time-stamped document, or one time-stamp token.',
+      'Add the time-stamped document, or one time-stamp token, with “Choose files”.',
       'タイムスタンプ付きの文書か、タイムスタンプトークンを 1 つ追加してください。',
     ),
   ],

@@ -37,15 +37,26 @@ import {
 import { pendingPublication, type StepAdvice } from '../examination/advice.js';
 import { describeVerdict } from '../documents/output/verdict-words.js';
 import { mayBeDocument, type InputProblem, type NoAnswer, type VerifyOutcome } from './outcome.js';
-import { aboutFiles, problemWords, stepText } from './banner/advice.js';
+import { aboutFiles, problemWords } from './banner/advice.js';
 import { auditSection, listedAuditSection } from './audit-sections.js';
 import { inputProblemMessages } from './input-messages.js';
 import { fingerprintLabel } from './page-messages.js';
 import { statusAnswer } from './status-messages.js';
 import type { TrustedGenesis } from './trust.js';
 
-export function presentAnswer(outcome: VerifyOutcome, now: TaiNs): Presentation {
-  const answer = presentOutcome(outcome, now);
+/** Its `lead` has the grounds and the limits of the answer, which stand below the banner. */
+export interface PageAnswer extends Presentation {
+  /** The one limit that must stand in the banner, in one sentence. */
+  readonly limit?: Bilingual;
+  /** The step that brings further evidence. */
+  readonly advice?: StepAdvice;
+  /** What to do if no evidence is missing, in one sentence. */
+  readonly hint?: Bilingual;
+}
+
+/** @param tsa the name of a certificate's TSA, if its evidence file is known */
+export function presentAnswer(outcome: VerifyOutcome, now: TaiNs, tsa: string | null = null): PageAnswer {
+  const answer = presentOutcome(outcome, now, tsa);
   const setAside = 'setAside' in outcome ? outcome.setAside : [];
   if (setAside.length === 0) return answer;
   const names = setAside.flatMap(({ name }) => name ?? []);
@@ -54,7 +65,7 @@ export function presentAnswer(outcome: VerifyOutcome, now: TaiNs): Presentation 
   return setAside.some(mayBeDocument) ? withoutTicks({ ...answer, lead }) : { ...answer, lead };
 }
 
-function presentOutcome(finding: VerifyOutcome, now: TaiNs): Presentation {
+function presentOutcome(finding: VerifyOutcome, now: TaiNs, tsa: string | null): PageAnswer {
   switch (finding.is) {
     case 'lacking':
     case 'refused':
@@ -69,7 +80,7 @@ function presentOutcome(finding: VerifyOutcome, now: TaiNs): Presentation {
     case 'attachedCertificate':
       return withoutTicks(
         withTaa(
-          withStep(attachedAnswer(finding), chooseNextStep(summariseCertificate(finding.judged))),
+          withStep(attachedAnswer(finding, tsa), chooseNextStep(summariseCertificate(finding.judged))),
           finding.trusted,
         ),
       );
@@ -95,7 +106,10 @@ function presentOutcome(finding: VerifyOutcome, now: TaiNs): Presentation {
       return withTaa(statusAnswer(finding.status, now), finding.trusted);
     case 'certificate':
       return withTaa(
-        withStep(certificateAnswer(finding.judged), chooseNextStep(summariseCertificate(finding.judged))),
+        withStep(
+          certificateAnswer(finding.judged, tsa),
+          chooseNextStep(summariseCertificate(finding.judged)),
+        ),
         finding.trusted,
       );
     case 'moment': {
@@ -117,12 +131,12 @@ export function presentNoAnswer(outcome: NoAnswer): Presentation {
 const stepAfterRefusal = ({ codes }: Refusal): Bilingual =>
   codes.some((code) => code === 'OTHER_GENESIS')
     ? bilingual(
-        'Compare the fingerprint that you typed with the published one. If the two agree, remove this file, and get the genesis from the TAA.',
-        '入力した識別値を、TAA の公表値と照合してください。入力に誤りがなければ、このファイルを外し、ジェネシスを TAA から入手してください。',
+        'Compare the fingerprint that you typed with the published one. If the two agree, press “Remove”, and get the genesis from the TAA.',
+        '入力した識別値を、TAA の公表値と照合してください。入力に誤りがなければ、「外す」を押し、ジェネシスを TAA から入手してください。',
       )
     : bilingual(
-        'Remove this file, and get it again from its sender or from the TAA.',
-        'このファイルを外し、提供者か TAA から入手し直してください。',
+        'Press “Remove”, and get this file again from its sender or from the TAA.',
+        '「外す」を押し、このファイルを提供者か TAA から入手し直してください。',
       );
 
 function presentProblem(problem: InputProblem): Presentation {
@@ -177,17 +191,17 @@ export const fileHashSections = (trusted: readonly TrustedGenesis[]): readonly S
   trusted.filter(({ pinnedBy }) => pinnedBy === 'typedFileHash').map(trustSection);
 
 /** Only a step that brings evidence is added. Without a document, there is no original to ask for. */
-function withStep(answer: Presentation, step: NextStep, facts: Partial<StepAdvice> = {}): Presentation {
+function withStep(answer: PageAnswer, step: NextStep, facts: Partial<StepAdvice> = {}): PageAnswer {
   if (step === 'none' || step === 'askSender') return answer;
   const advice = { askAgainAt: null, publishedAt: null, missingLists: [], ...facts, step };
-  return { ...answer, lead: joinSentences(answer.lead, stepText(advice)) };
+  return { ...answer, advice };
 }
 
 const withStepFor = (
   answer: Presentation,
   { verdict, genTime }: Extract<VerifyOutcome, { is: 'token' | 'moment' }>,
   now: TaiNs,
-): Presentation =>
+): PageAnswer =>
   withStep(answer, chooseNextStep(verdict ?? outcomes.noEvidence, now), {
     askAgainAt: verdict?.askAgainAt ?? null,
     publishedAt: genTime === null ? null : pendingPublication(genTime, now),
@@ -195,29 +209,24 @@ const withStepFor = (
   });
 
 /** Says on which TAA the answer rests. */
-const withTaa = (answer: Presentation, trusted: TrustedGenesis): Presentation => ({
+const withTaa = (answer: PageAnswer, trusted: TrustedGenesis): PageAnswer => ({
   ...answer,
   lead: joinSentences(answer.lead, trusted.genesis.lab ? laboratoryCaveat : null),
   sections: [...answer.sections, trustSection(trusted)],
 });
 
 /** A good token says nothing about the document that the visitor holds, so its answer is never green. */
-function withoutDocument(answer: Presentation): Presentation {
-  const request = bilingual(
-    'To learn whether a document is unchanged, add that document, with its proof file if it has one.',
-    '文書が変更されていないことを確認するには、その文書を（証明ファイルがあれば、あわせて）追加してください。',
+function withoutDocument(answer: PageAnswer): PageAnswer {
+  const hint = bilingual(
+    'To learn whether a document is unchanged, add that document with “Choose files”.',
+    '文書が変更されていないことを確認するには、その文書を「ファイルを選択」から追加してください。',
   );
   const title = bilingual('No document was checked', '文書は検証していません');
-  if (answer.tone !== 'good') {
-    const unchecked = bilingual(`${title.en}.`, `${title.ja}。`);
-    return withoutTicks({ ...answer, lead: joinSentences(answer.lead, unchecked, request) });
-  }
+  if (answer.tone !== 'good')
+    return withoutTicks({ ...answer, limit: bilingual(`${title.en}.`, `${title.ja}。`), hint });
   const { en, ja } = joinSentences(answer.title, answer.lead);
-  const lead = bilingual(
-    `${request.en}\nFor the token alone: ${en}`,
-    `${request.ja}\nトークンのみの判定：${ja}`,
-  );
-  return withoutTicks({ ...answer, tone: 'doubt', title, lead });
+  const lead = bilingual(`For the token alone: ${en}`, `トークンのみの判定：${ja}`);
+  return withoutTicks({ ...answer, tone: 'doubt', title, lead, hint });
 }
 
 const toPresentation = (
@@ -230,20 +239,27 @@ const toPresentation = (
   sections: [{ heading: bilingual('The answer', '判定'), lines }, ...audits],
 });
 
-function certificateAnswer(judged: JudgedCertificate): Presentation {
-  const shown = toPresentation(describeCertificate(judged), [auditSection(judged.audit)]);
-  const hint = bilingual(
-    'It proves one measurement. To ask about another moment, type it, or add a time-stamp token.',
-    'この証明書が証明するのは、1 回の測定の結果です。別の時点について検証するには、時点を入力するか、タイムスタンプトークンを追加してください。',
-  );
-  return { ...shown, lead: joinSentences(shown.lead, hint) };
+function certificateAnswer(judged: JudgedCertificate, tsa: string | null): PageAnswer {
+  return {
+    ...toPresentation(describeCertificate(judged, tsa), [auditSection(judged.audit)]),
+    limit: bilingual('It proves one measurement.', 'この証明書が証明するのは、1 回の測定の結果です。'),
+    hint: bilingual(
+      'To ask about another moment, type it, or add a time-stamp token.',
+      '別の時点について検証するには、時点を入力するか、タイムスタンプトークンを追加してください。',
+    ),
+  };
 }
 
-function attachedAnswer({
-  judged,
-  attachedTo,
-}: Extract<VerifyOutcome, { is: 'attachedCertificate' }>): Presentation {
-  const words = describeAttachedCertificate(judged, attachedTo);
+const printedTextUnchecked = bilingual(
+  'The printed text is not checked.',
+  '書面の記載内容は検証していません。',
+);
+
+function attachedAnswer(
+  { judged, attachedTo }: Extract<VerifyOutcome, { is: 'attachedCertificate' }>,
+  tsa: string | null,
+): PageAnswer {
+  const words = describeAttachedCertificate(judged, attachedTo, tsa);
   const answer = joinSentences(words.title, words.scope);
   const comparison = {
     heading: bilingual('Compare with the sheet', '書面との照合'),
@@ -255,18 +271,29 @@ function attachedAnswer({
     ...toPresentation(words, []),
     sections: [{ heading, lines: words.lines }, comparison, audit],
   };
-  if (!judged.covered) return shown;
-  if (judged.answer === 'provisional') return { ...shown, title: askToCompare, lead: answer };
+  const hint = bilingual(`${askToCompare.en}.`, `${askToCompare.ja}。`);
+  if (!judged.covered) return { ...shown, limit: printedTextUnchecked };
+  if (judged.answer === 'provisional') {
+    const title = bilingual(
+      'The answer about the attached certificate is provisional',
+      '添付の時刻差証明書の判定は暫定です',
+    );
+    return { ...shown, title, lead: answer, limit: printedTextUnchecked, hint };
+  }
   const lines = [{ label: bilingual('The answer', '判定'), text: answer }, ...words.lines];
   return {
     tone: words.tone,
     title: askToCompare,
+    limit: bilingual(
+      'The attached certificate is genuine, but the printed text is not checked.',
+      '添付の時刻差証明書は真正ですが、書面の記載内容は検証していません。',
+    ),
     lead: onlyAttachmentIsGenuine(judged, attachedTo),
     sections: [comparison, { heading, lines }, audit],
   };
 }
 
-const withoutTicks = (answer: Presentation): Presentation => ({
+const withoutTicks = (answer: PageAnswer): PageAnswer => ({
   ...answer,
   tone: withoutGreen(answer.tone),
   sections: answer.sections.map(({ heading, lines }) => ({

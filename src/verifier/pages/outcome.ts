@@ -74,6 +74,8 @@ export const genesesIn = (builtIn: BuiltIn | undefined): readonly Uint8Array[] =
 export interface VerifyRequest extends PoolOptions, Pick<CheckOptions, 'confirmed'> {
   readonly builtIn?: BuiltIn;
   readonly files: readonly GivenFile[];
+  /** The evidence files that the page has fetched. */
+  readonly fetched?: readonly Uint8Array[] | undefined;
   /** What `findPrintedCertificate` has found among the files. */
   readonly printed?: PrintedEvidence | PrintedFault | null;
   /** A moment as it was typed; empty for none. */
@@ -337,6 +339,7 @@ function examineWithTrust(
   const pools = new TaaPools(taas, nodeVerifier, now, request);
   // The visitor has not chosen the page's own evidence, so it is no fault if that is of another TSA. `openPage` has verified it.
   if (request.builtIn?.evidence !== undefined) pools.add(request.builtIn.evidence);
+  for (const file of request.fetched ?? []) pools.add(file);
   const files = request.files.flatMap((given): readonly ExaminedFile[] => {
     const { kind } = given;
     if (['genesis', 'token', 'anchors', 'roots'].includes(kind)) return [];

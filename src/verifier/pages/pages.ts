@@ -96,7 +96,9 @@ export function checkPage(options: CheckPageOptions = {}): string {
     `<main data-version="${packageVersion()}"${dataAttribute('evidence', evidence ? [evidence] : [])}${dataAttribute('genesis', genesesIn({ genesis }))}${isOfFolder ? ' data-folder' : ''}>
 ${needsScript}
 <div id="verdict" role="status"></div>
+<button id="action" hidden></button>
 ${fetching ? `<section id="lists" hidden><button data-words="${fetching.button}"></button><p></p></section>` : ''}
+<ul id="remarks" hidden></ul>
 <form autocomplete="off">
 <div class="drop"><p data-words="drop"></p><label class="choose"><span data-words="choose"></span><input id="chosen" type="file" multiple></label>
 <label class="choose"><span data-words="chooseFolder"></span><input id="folder" type="file" webkitdirectory></label>
@@ -108,7 +110,7 @@ ${genesesIn({ genesis }).length === 0 ? `<div id="trust">${textField('published'
 <div><label><input id="confirmed" type="checkbox" aria-describedby="confirmed-hint"><span data-words="confirmed"></span></label><small id="confirmed-hint" data-words="confirmedHint"></small></div>
 <div><label for="outside" data-words="outside"></label><input id="outside" type="file" multiple aria-describedby="outside-hint"><small id="outside-hint" data-words="outsideHint"></small></div></div></details>
 </form>
-<div id="result" hidden><p class="actions"><button id="print" data-words="print"></button> <button id="save" data-words="save"></button></p><div id="report"></div></div>
+<div id="result" hidden><p class="actions"><span id="paging"><button id="previous" data-words="previous"></button> <button id="next" data-words="next"></button></span> <button id="print" data-words="print"></button> <button id="save" data-words="save"></button></p><div id="report"></div></div>
 <div id="sections"></div>
 <section id="given" hidden><h3 data-words="files"></h3><ul id="files"></ul></section>
 </main>`,

@@ -22,7 +22,6 @@ import { optIn, publishedEvidence } from './coverage.js';
 
 /** The tokens of other customers are in each list too. */
 const TOKENS_IN_LIST = 256;
-const HOURS_A_DAY = 8;
 const TAI_MINUS_UTC = 37n * NS_PER_S;
 
 export interface StampedHour {
@@ -42,9 +41,9 @@ export async function stampHours(root: string, hourCount: number, documentsPerHo
   for (const folder of [documents, www]) mkdirSync(folder, { recursive: true });
   const tsa = new AuditedDevice();
   const { cluster, device, genesis, genesisFile } = tsa;
-  const days = BigInt(Math.ceil(hourCount / HOURS_A_DAY));
+  const days = BigInt(Math.ceil(hourCount / 24));
   const firstDay = endsAt === undefined ? cluster.now / DAY + 1n : endsAt / DAY - days - 3n;
-  const start = firstDay * DAY + HOUR + TAI_MINUS_UTC;
+  const start = firstDay * DAY + 10n * MINUTE + TAI_MINUS_UTC;
   cluster.now = taiNs(start - 2n * MINUTE);
   const unit = createUnit('Example TSA', { notBefore: 1e9, notAfter: 4e9 });
   tsa.interlock = { checks: 'token', probed: true, records: true };
@@ -55,8 +54,7 @@ export async function stampHours(root: string, hourCount: number, documentsPerHo
 
   const recorded: { hour: number; leaf: number; paths: string[] }[] = [];
   for (let i = 0; i < hourCount; i++) {
-    const day = BigInt(Math.floor(i / HOURS_A_DAY));
-    tsa.wait(start + day * DAY + BigInt(i % HOURS_A_DAY) * HOUR + 2n * MINUTE - cluster.now);
+    tsa.wait(start + BigInt(i) * HOUR + 2n * MINUTE - cluster.now);
     tsa.audit();
     tsa.wait(5n * NS_PER_S);
     const earliest = cluster.now;

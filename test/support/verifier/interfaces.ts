@@ -17,9 +17,10 @@ import {
   withClaimedDocuments,
   type PageFile,
 } from '#verifier/pages/given-files.js';
-import type { Headline } from '#verifier/documents/output/report/markup.js';
-import { examine } from '#verifier/pages/outcome.js';
-import { presentAnswer } from '#verifier/pages/outcome-messages.js';
+import type { Banner } from '#verifier/pages/banner/banner.js';
+import { requireBrief, savedPage } from './pages/banners.js';
+import { examine, type VerifyOutcome } from '#verifier/pages/outcome.js';
+import { bannerOfAudits } from '#verifier/pages/banner/audits.js';
 import { withFiles } from '#verifier/pages/same-names.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { taactl } from '../taactl/run.js';
@@ -47,7 +48,7 @@ export interface SaidAboutDocuments {
   readonly named: readonly string[];
   readonly setAside: readonly string[];
   readonly exitCode?: number;
-  readonly banner?: Headline;
+  readonly banner?: Banner;
 }
 
 /** What a check of documents reports, in the JSON of `taactl check` and in the record of the page. */
@@ -164,19 +165,23 @@ export class Reader {
   async checkOnPage(...choices: readonly NamedFiles[]): Promise<SaidAboutDocuments> {
     const { files, outcome } = await this.#openPage(choices);
     if (outcome.is !== 'documents')
-      return { results: {}, named: [], setAside: [], banner: presentAnswer(outcome, this.#now) };
+      return { results: {}, named: [], setAside: [], banner: this.#bannerOf(outcome) };
     const period = { checkedAt: this.#now, from: null, until: null };
     const checked = await checkOnPage({ files, trusted: outcome.trusted, pools: null, ...period });
     const { record } = checked;
     const stampFiles = record.documents.flatMap(({ rows }) => rows.map(({ file }) => file));
-    const banner = bannerOfDocuments(checked, outcome.distrust, null).headline;
+    const banner = requireBrief(bannerOfDocuments(record, outcome.distrust, savedPage));
     return { ...summarise(record, stampFiles, [...record.refusedEvidence.keys()]), banner };
   }
 
+  #bannerOf(outcome: VerifyOutcome): Banner {
+    return requireBrief(bannerOfAudits(outcome, this.#now, savedPage));
+  }
+
   /** For a token or a certificate. The answer is `documents` if the page takes one of the files for a document. */
-  async askPage(files: NamedFiles): Promise<SaidAboutOne & { readonly banner: Headline }> {
+  async askPage(files: NamedFiles): Promise<SaidAboutOne & { readonly banner: Banner }> {
     const { outcome } = await this.#openPage([files]);
-    const banner = presentAnswer(outcome, this.#now);
+    const banner = this.#bannerOf(outcome);
     if (outcome.is === 'documents') return { ...refusal, answer: 'documents', banner };
     if (!('setAside' in outcome)) return { ...refusal, banner };
     const setAside = outcome.setAside.flatMap(({ name }) => name ?? []);

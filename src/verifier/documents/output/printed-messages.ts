@@ -57,8 +57,15 @@ const oneMeasurement = bilingual(
   'この証明書が証明するのは 1 回の測定の結果であり、その後の不合格や停止の有無は示しません。',
 );
 
-export function describeAttachedCertificate(judged: JudgedCertificate, envelope: Envelope): AnswerWords {
-  const words = aboutAttachments(describeGenuineCertificate(judged, certifiedReason(judged, true)), envelope);
+export function describeAttachedCertificate(
+  judged: JudgedCertificate,
+  envelope: Envelope,
+  tsa: string | null = null,
+): AnswerWords {
+  const words = aboutAttachments(
+    describeGenuineCertificate(judged, certifiedReason(judged, true), tsa),
+    envelope,
+  );
   return { ...words, scope: joinSentences(words.scope, oneMeasurement) };
 }
 

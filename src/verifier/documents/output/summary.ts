@@ -80,12 +80,16 @@ export function warningsLine(record: CheckRecord): Bilingual | null {
   );
 }
 
+export const remarksOnTotals = (record: CheckRecord): readonly (Bilingual | null)[] => [
+  loneTokensLine(record),
+  warningsLine(record),
+  knownOnLine(record),
+];
+
 export const totalsLine = (record: CheckRecord): Bilingual =>
   joinSentences(
     totalsAfter(documentCount(record), countShownAnswers(record.documents)),
-    loneTokensLine(record),
-    warningsLine(record),
-    knownOnLine(record),
+    ...remarksOnTotals(record),
   );
 
 export const hiddenLine = ({ hidden }: CheckRecord): Bilingual | null =>

@@ -3,6 +3,7 @@
 import type { Reason } from '#evidence/reasons/reason.js';
 import { examineSignatures } from '../signatures/cades.js';
 import type { Digests } from './digests.js';
+import { recallWith } from '../memory.js';
 import { gravest, outcomeOfError, outcomes, unstampedBytes } from '../outcomes.js';
 import { canonicalText, matchingLineEnd } from './parts.js';
 import type { Outcome } from '../rows.js';
@@ -55,11 +56,14 @@ const read = async (file: DocumentFile): Promise<StampFile> =>
 
 /** Never throws, whatever the files hold. @param document or why it cannot be read */
 export async function examineLink(link: Link, document: OpenDocument | Outcome): Promise<readonly Found[]> {
-  const findings = await read(link.stampFile)
-    .then((file) =>
-      'answer' in document ? examineStampFile(file, document) : examinePair(file, link, document),
-    )
-    .catch((error: unknown): readonly Found[] => [outcomeOfError(error)]);
+  const { stampFile, via = stampFile } = link;
+  const examining =
+    'answer' in document
+      ? read(stampFile).then((file) => examineStampFile(file, document))
+      : recallWith(document.file, 'stamp file', [stampFile, via], async () =>
+          examinePair(await read(stampFile), link, document),
+        );
+  const findings = await examining.catch((error: unknown): readonly Found[] => [outcomeOfError(error)]);
   return findings.map((finding) => ({
     ...finding,
     link,

@@ -4,6 +4,7 @@ import { equalBytes, hexOf } from '#base/bytes.js';
 import type { HashName } from '#base/crypto.js';
 import { isAsked } from '../folder.js';
 import { MAX_NEIGHBOUR_BYTES } from '../limits.js';
+import { recall } from '../memory.js';
 import { addTo, isCadesName, isPdfName } from '../names.js';
 import { unlessUnreadable } from '../outcomes.js';
 import { partsOf, type Part } from './parts.js';
@@ -29,7 +30,7 @@ export class Digests {
   contentOf(file: DocumentFile, source: ByteSource): Content {
     const { digests } = cached(this.#whole, file, () => ({
       size: source.size,
-      digests: new Map<HashName, Uint8Array>(),
+      digests: file.memory?.digests ?? new Map<HashName, Uint8Array>(),
     }));
     return new Content([source], digests);
   }
@@ -62,7 +63,7 @@ export class Digests {
       hash,
       () => new Map<DocumentFile, Promise<ReadonlyMap<string, Part>>>(),
     );
-    return cached(ofHash, file, async () => {
+    const find = async (): Promise<ReadonlyMap<string, Part>> => {
       const parts = new Map<string, Part>();
       await unlessUnreadable(
         withSource(file, async (source) => {
@@ -70,7 +71,8 @@ export class Digests {
         }),
       );
       return parts;
-    });
+    };
+    return cached(ofHash, file, () => recall(file, `parts ${hash}`, find));
   }
 
   /** The part of the file that has this digest. */

@@ -31,6 +31,7 @@ import {
   namesakeFinder,
   type Namesakes,
 } from '../names.js';
+import { recall, recallWith } from '../memory.js';
 import { unlessUnreadable } from '../outcomes.js';
 import { withOpenFile, type DocumentFile } from '../source.js';
 import { imprintOf, readStampFile } from '../stamp-file.js';
@@ -117,19 +118,21 @@ export async function pairFiles(
 
 async function* detachedAmong(files: readonly DocumentFile[]): AsyncGenerator<Detached, void> {
   for (const file of files.filter(({ name }) => !isPdfName(name))) {
-    const found = await unlessUnreadable(
-      withOpenFile(file, async (source): Promise<Detached | null> => {
-        const read = await readStampFile(file.name, source);
-        const imprint = read && imprintOf(read);
-        if (read?.is === 'cades')
-          return read.data.content === null
-            ? { file, imprint, isSignature: true, hasStamps: hasStamps(read.data) }
-            : null;
-        return imprint && { file, imprint, isSignature: false, hasStamps: true };
-      }),
-    );
-    if (found) yield found;
+    const found = await unlessUnreadable(recall(file, 'detached', () => readDetached(file)));
+    if (found) yield { ...found, file };
   }
+}
+
+function readDetached(file: DocumentFile): Promise<Omit<Detached, 'file'> | null> {
+  return withOpenFile(file, async (source) => {
+    const read = await readStampFile(file.name, source);
+    const imprint = read && imprintOf(read);
+    if (read?.is === 'cades')
+      return read.data.content === null
+        ? { imprint, isSignature: true, hasStamps: hasStamps(read.data) }
+        : null;
+    return imprint && { imprint, isSignature: false, hasStamps: true };
+  });
 }
 
 const givenNameOf = ({ name, givenName = name }: DocumentFile): string => givenName;
@@ -332,7 +335,7 @@ class Pairing {
         )) !== null
       );
     };
-    return (await unlessUnreadable(isSigned())) === true;
+    return (await unlessUnreadable(recallWith(file, 'signed by', [stampFile], isSigned))) === true;
   }
 
   #link(

@@ -1,10 +1,12 @@
 /** The words for the advice of an examination: which file is wrong or missing, and whom to ask for what. */
 
-import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
+import type { TaiNs } from '#base/time/types.js';
+import { bilingual, type Bilingual } from '#evidence/messages/text.js';
 import { abridged } from '../../documents/output/summary.js';
 import { timeText } from '../../documents/output/table.js';
 import type { Advice, FileProblem, StepAdvice } from '../../examination/advice.js';
 import { someNames } from '../../documents/output/report/check-report.js';
+import type { Means, Step } from './banner.js';
 
 export function aboutFiles(files: readonly string[], text: Bilingual): Bilingual {
   if (files.length === 0) return text;
@@ -12,10 +14,15 @@ export function aboutFiles(files: readonly string[], text: Bilingual): Bilingual
   return bilingual(`${en}: ${text.en}`, `${ja}：${text.ja}`);
 }
 
+/** Each has at most two sentences. */
 export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
+  noStamp: bilingual(
+    'This document holds no time-stamp. Add its stamp file (.tsr, .tst or .p7s) with “Choose files”, or ask the sender for one.',
+    'この文書には、タイムスタンプが含まれていません。タイムスタンプのファイル（.tsr、.tst、.p7s）を「ファイルを選択」から追加するか、提供者に請求してください。',
+  ),
   stampFileMissing: bilingual(
-    'Add the stamp file of this document (.tsr, .tst or .p7s). A proof file does not hold the stamp itself.',
-    'この文書のタイムスタンプのファイル（.tsr、.tst、.p7s）を追加してください。証明ファイルには、タイムスタンプ自体は含まれていません。',
+    'Add the stamp file of this document (.tsr, .tst or .p7s) with “Choose files”. A proof file does not hold the stamp itself.',
+    'この文書のタイムスタンプのファイル（.tsr、.tst、.p7s）を「ファイルを選択」から追加してください。証明ファイルには、タイムスタンプ自体は含まれていません。',
   ),
   stampFileUnreadable: bilingual(
     'This stamp file is empty, cut off or holds no stamp. Replace it with the complete file, which the sender has.',
@@ -26,16 +33,16 @@ export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
     'このタイムスタンプのファイルは、文書にも証明ファイルにも対応していません。文書と一緒に受け取ったファイルに差し替えてください。',
   ),
   documentMissing: bilingual(
-    'This stamp counts for none of these documents. Add its document, or remove this file.',
-    'このタイムスタンプは、どの文書の判定にも使っていません。対象の文書を追加するか、このファイルを外してください。',
+    'This stamp counts for none of these documents. Add its document with “Choose files”.',
+    'このタイムスタンプは、どの文書の判定にも使っていません。対象の文書を「ファイルを選択」から追加してください。',
   ),
   documentUnreadable: bilingual(
-    'Add this file again. If it still cannot be read, get it again from its sender.',
-    'このファイルをもう一度追加してください。それでも読み取れない場合は、提供者から入手し直してください。',
+    'This file cannot be read, or was changed after you added it. Add it again with “Choose files”, or get it again from its sender.',
+    '読み取れないか、追加した後に変更されています。「ファイルを選択」からもう一度追加するか、提供者から入手し直してください。',
   ),
   strayProof: bilingual(
-    'This proof file is for another document. Add that document, or remove this file.',
-    '別の文書の証明ファイルです。その文書を追加するか、このファイルを外してください。',
+    'This proof file is for another document. Add that document with “Choose files”.',
+    '別の文書の証明ファイルです。その文書を「ファイルを選択」から追加してください。',
   ),
   evidenceUnreadable: bilingual(
     'This file is empty, cut off or not readable as evidence. Get it again from its sender.',
@@ -55,50 +62,103 @@ export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
   ),
 };
 
-const steps: Readonly<Record<StepAdvice['step'], Bilingual>> = {
+/** In place of `problemWords`, if the page can remove the files. */
+const removalWords: Readonly<Partial<Record<FileProblem, Bilingual>>> = {
+  documentMissing: bilingual(
+    'This stamp counts for none of these documents. Add its document with “Choose files”, or press “Remove” to go on without this file.',
+    'このタイムスタンプは、どの文書の判定にも使っていません。対象の文書を「ファイルを選択」から追加するか、不要であれば「外す」を押してください。',
+  ),
+  strayProof: bilingual(
+    'This proof file is for another document. Add that document with “Choose files”, or press “Remove” to go on without this file.',
+    '別の文書の証明ファイルです。その文書を「ファイルを選択」から追加するか、不要であれば「外す」を押してください。',
+  ),
+};
+
+/** Each is one sentence. */
+const stepWords: Readonly<Record<Exclude<StepAdvice['step'], 'wait'>, Bilingual>> = {
   askSender: bilingual(
     'Ask the sender for the original with its stamp, or for a new stamp.',
     '原本とそのタイムスタンプ、または新しいタイムスタンプを、提供者に請求してください。',
   ),
   fetchLists: bilingual(
-    'Add the proof file, or the TSA’s hourly lists. The TSA can give you either.',
-    '証明ファイルか、TSA の 1 時間ごとの一覧を追加してください。どちらも TSA から入手できます。',
+    'Ask the TSA for the proof file or for its hourly lists, and add them here.',
+    '証明ファイルか 1 時間ごとの一覧を TSA に請求して、ここに追加してください。',
   ),
   askForProof: bilingual(
     'Ask the sender or the TSA for the proof file (.proof), and add it here.',
     '証明ファイル（.proof）を提供者か TSA に請求して、ここに追加してください。',
   ),
   fetchEvidence: bilingual(
-    'Newer evidence is needed. Ask the sender or the TSA for a new proof file, or get the TSA’s current evidence file, and add it here.',
-    '新しい証拠が必要です。新しい証明ファイルを提供者か TSA に請求するか、TSA の最新の証拠ファイルを入手して、ここに追加してください。',
+    'Ask the sender or the TSA for a new proof file, or get the TSA’s current evidence file, and add it here.',
+    '新しい証明ファイルを提供者か TSA に請求するか、TSA の最新の証拠ファイルを入手して、ここに追加してください。',
   ),
   review: bilingual(
-    'Read the warning, and compare the document with the version that you expect. Rely on the document only if the sender can explain the difference.',
-    '警告を読み、本来の内容と見比べてください。違いの理由を提供者に確認できるまで、この文書を信頼しないでください。',
-  ),
-  wait: bilingual(
-    'Then ask the sender or the TSA for a new proof file, or get the TSA’s current evidence file, and add it here.',
-    'その後、新しい証明ファイルを提供者か TSA に請求するか、TSA の最新の証拠ファイルを入手して、ここに追加してください。',
+    'Read the warning, and rely on the document only if the sender can explain how it differs from the version that you expect.',
+    '警告を読み、本来の内容との違いの理由を提供者に確認できるまで、この文書を信頼しないでください。',
   ),
 };
 
-export function stepText({ step, askAgainAt, publishedAt, missingLists }: StepAdvice): Bilingual {
-  const until = askAgainAt === null ? bilingual('tomorrow', '明日') : timeText(askAgainAt);
-  const isPublishedLater = publishedAt !== null && (askAgainAt === null || askAgainAt < publishedAt);
-  const published =
-    isPublishedLater && (step === 'wait' || step === 'fetchEvidence') ? timeText(publishedAt) : null;
-  const lists = step === 'fetchLists' ? abridged(missingLists) : '';
-  return joinSentences(
-    step === 'wait' ? bilingual(`Wait until ${until.en}.`, `${until.ja}までお待ちください。`) : null,
-    steps[step],
-    published &&
-      bilingual(
-        `An evidence file covers this date only from ${published.en}.`,
-        `証拠ファイルにこの日付が含まれるのは、${published.ja}以降です。`,
-      ),
-    lists === '' ? null : bilingual(`Missing: ${lists}`, `不足している一覧：${lists}`),
+function waitText(askAgainAt: TaiNs | null): Bilingual {
+  const { en, ja } = askAgainAt === null ? bilingual('tomorrow', '明日') : timeText(askAgainAt);
+  return bilingual(
+    `Wait until ${en}, and then ask the sender or the TSA for a new proof file, or get the TSA’s current evidence file.`,
+    `${ja}まで待ってから、新しい証明ファイルを提供者か TSA に請求するか、TSA の最新の証拠ファイルを入手してください。`,
   );
 }
 
-export const adviceLine = (advice: Advice): Bilingual =>
-  aboutFiles(advice.files, 'problem' in advice ? problemWords[advice.problem] : stepText(advice));
+function comeBackText(time: TaiNs | null): Bilingual {
+  if (time === null)
+    return bilingual(
+      'Come back to this page tomorrow, and check again.',
+      '明日、このページでもう一度検証してください。',
+    );
+  const { en, ja } = timeText(time);
+  return bilingual(
+    `Come back to this page after ${en}, and check again.`,
+    `${ja}以降に、このページでもう一度検証してください。`,
+  );
+}
+
+/** On a published page, the evidence of a new stamp will appear by itself, so nobody need be asked. */
+function awaitsPublication({ step, publishedAt }: StepAdvice, { isPublished }: Means): boolean {
+  const isPending = publishedAt !== null && (step === 'fetchEvidence' || step === 'fetchLists');
+  return isPublished && (step === 'wait' || isPending);
+}
+
+export function stepOfAnswer(advice: StepAdvice, means: Means): Step {
+  const { step, askAgainAt, publishedAt, missingLists } = advice;
+  const isPublishedLater = publishedAt !== null && (askAgainAt === null || askAgainAt < publishedAt);
+  if (awaitsPublication(advice, means))
+    return { text: comeBackText(isPublishedLater ? publishedAt : askAgainAt) };
+  if (step === 'fetchLists' && means.offer?.state === 'unpublished')
+    return {
+      text: bilingual(
+        'The server lacks the TSA’s list for that hour, so ask the sender or the TSA for the proof file (.proof), and add it here.',
+        'その時間帯の TSA の一覧がサーバにないため、証明ファイル（.proof）を提供者か TSA に請求して、ここに追加してください。',
+      ),
+    };
+  const details: Bilingual[] = [];
+  if (isPublishedLater && (step === 'wait' || step === 'fetchEvidence')) {
+    const { en, ja } = timeText(publishedAt);
+    details.push(
+      bilingual(
+        `An evidence file covers this date only from ${en}.`,
+        `証拠ファイルにこの日付が含まれるのは、${ja}以降です。`,
+      ),
+    );
+  }
+  const lists = step === 'fetchLists' ? abridged(missingLists) : '';
+  if (lists !== '') details.push(bilingual(`Missing: ${lists}`, `不足している一覧：${lists}`));
+  return { text: step === 'wait' ? waitText(askAgainAt) : stepWords[step], details };
+}
+
+export function stepOfAdvice(advice: Advice, means: Means): Step {
+  const { files } = advice;
+  if (!('problem' in advice)) {
+    const step = stepOfAnswer(advice, means);
+    return { ...step, text: aboutFiles(files, step.text) };
+  }
+  const removal = files.every(means.isGiven) ? removalWords[advice.problem] : undefined;
+  const text = aboutFiles(files, removal ?? problemWords[advice.problem]);
+  return { text, isWhole: true, action: removal && { is: 'remove', files } };
+}

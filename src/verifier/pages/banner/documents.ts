@@ -1,18 +1,28 @@
 /** Chooses the banner after a check of documents. It is green only if that covers every file that the visitor gave. */
 
-import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
-import { listAdvice, stepsFor } from '../../examination/advice.js';
-import { resultHeadline } from '../../documents/output/report/check-report.js';
-import type { CheckedOnPage } from '../checking.js';
-import type { NoAnswer } from '../outcome.js';
+import { isCovered } from '#evidence/answer/answer.js';
+import { bilingual, counted, type Bilingual } from '#evidence/messages/text.js';
+import { attentionLines, countsLine, resultHeadline } from '../../documents/output/report/check-report.js';
 import type { Headline } from '../../documents/output/report/markup.js';
-import { awaits, oneMoreStep } from '../missing-lists.js';
+import {
+  contradictionLine,
+  hiddenLine,
+  laboratoryLine,
+  periodLines,
+  remarksOnTotals,
+  warningsLine,
+} from '../../documents/output/summary.js';
+import type { CheckRecord } from '../../documents/record.js';
+import type { DocumentResult } from '../../documents/rows.js';
+import { listAdvice, stepsFor, type Advice } from '../../examination/advice.js';
 import type { Offer } from '../fetched-files.js';
-import { presentNoAnswer } from '../outcome-messages.js';
-import { adviceLine } from './advice.js';
+import type { NoAnswer } from '../outcome.js';
+import { stepOfAdvice } from './advice.js';
+import { bannerOfNoAnswer } from './audits.js';
+import { bannerWith, type Banner, type Means, type Step } from './banner.js';
+import { fetchStep, notFetched, warningStep } from './fetching.js';
 
-export interface Banner {
-  readonly headline: Headline;
+export interface DocumentsBanner extends Banner {
   /** False while the report would only say that there is no answer yet. */
   readonly showsReport: boolean;
 }
@@ -21,57 +31,139 @@ const missingDocument = bilingual(
   'The document of a proof file is missing',
   '対応する文書のない証明ファイルがあります',
 );
+const oneMoreStep = { tone: 'plain', title: bilingual('One more step', '追加の操作が必要です') } as const;
 
-const notFetched = bilingual('The current evidence could not be fetched', '最新の証拠を取得できませんでした');
-
-/**
- * @param distrust why no TAA is trusted
- * @param offer null if the page has nothing to fetch
- */
+/** @param distrust why no TAA is trusted */
 export function bannerOfDocuments(
-  checked: CheckedOnPage,
+  record: CheckRecord,
   distrust: NoAnswer | undefined,
-  offer: Offer | null,
-): Banner {
-  const { record } = checked;
-  const { strayProofs = [], unreadEvidence = [] } = record;
+  means: Means,
+): DocumentsBanner {
+  const { documents, hidden, unreadEvidence = [] } = record;
   // A visitor who has no evidence yet needs that first, and the genesis only with it.
   const lacksOnlyGenesis = distrust?.is === 'lacking' && distrust.lack === 'genesis';
   if (distrust !== undefined && (unreadEvidence.length > 0 || !lacksOnlyGenesis))
-    return withoutTrust(checked, distrust);
-  const step = strayProofs.length > 0 ? null : oneMoreStep(record, offer);
-  if (step !== null) {
-    const isOneClickAway =
-      offer?.state === 'new' &&
-      record.documents.every((one) => awaits(offer)(one) && one.warnings.length === 0);
-    return { headline: step, showsReport: !isOneClickAway };
-  }
+    return withoutTrust(record, distrust, means);
+  if (documents.length === 0) return hidden.documents > 0 ? ofEmptyPeriod(record) : ofNoDocuments;
+  return beforeFetching(record, means) ?? { ...ofResults(record, means), showsReport: true };
+}
+
+const ofEmptyPeriod = (record: CheckRecord): DocumentsBanner => ({
+  tone: 'plain',
+  title: bilingual('No document lies in the period', '指定した期間の文書はありません'),
+  lead: bilingual(
+    'Change the days under “More options”, or press “Show all dates”.',
+    '「詳細設定」で日付を変更するか、「期間の指定を解除」を押してください。',
+  ),
+  details: periodLines(record),
+  action: { is: 'clearPeriod' },
+  showsReport: true,
+});
+
+const ofNoDocuments: DocumentsBanner = {
+  tone: 'plain',
+  title: bilingual('There is no document among these files', '検証する文書がありません'),
+  lead: bilingual(
+    'Add the time-stamped document with “Choose files”.',
+    'タイムスタンプ付きの文書を、「ファイルを選択」から追加してください。',
+  ),
+  showsReport: true,
+};
+
+/** Whether the document matches its stamps, and lacks an answer only because of what the page offers to fetch, or because a list is missing. */
+function awaitsFiles({ answer, integrity, rows }: DocumentResult, offer: Offer | null): boolean {
+  if (integrity !== 'matches') return false;
+  if (offer?.of === 'evidence') return answer === 'noEvidence' || answer === 'notShown';
+  return (
+    answer === 'notShown' &&
+    rows.every((row) => row.answer !== 'notShown' || (row.missingLists ?? []).length > 0)
+  );
+}
+
+/**
+ * That evidence is still to be fetched is the usual state of a good document, and no finding against it.
+ * @returns null if nothing is missing, or if the check has found a problem, which this banner would hide
+ */
+function beforeFetching(record: CheckRecord, means: Means): DocumentsBanner | null {
+  const { documents, refusedEvidence, strayProofs = [], checkedAt } = record;
+  const { offer } = means;
+  const open = documents.filter(({ answer }) => !isCovered(answer));
+  if (open.length === 0 || !open.every((one) => awaitsFiles(one, offer))) return null;
+  if (offer?.state === 'unpublished' || offer?.state === 'failed') return null;
+  if (contradictionLine(record) !== null || refusedEvidence.size + strayProofs.length > 0) return null;
+  const found = bilingual(
+    `${counted(open.length, 'document')} ${open.length === 1 ? 'matches its stamp' : 'match their stamps'}.`,
+    `文書 ${open.length} 件は、タイムスタンプと一致しています。`,
+  );
+  const byFetching = fetchStep(means, 'date');
+  const steps =
+    byFetching === null ? stepsFor(open, checkedAt).map((one) => stepOfAdvice(one, means)) : [byFetching];
+  const isOneClickAway =
+    byFetching !== null && open.length === documents.length && warningsLine(record) === null;
+  return {
+    ...bannerWith(oneMoreStep, found, steps, [warningsLine(record), laboratoryLine(record)]),
+    showsReport: !isOneClickAway,
+  };
+}
+
+/** No evidence changes what such advice is about. */
+const isAboutDocument = (advice: Advice): boolean =>
+  'problem' in advice
+    ? advice.problem === 'otherStampFile'
+    : advice.step === 'askSender' || advice.step === 'review';
+
+const isRemark = (advice: Advice): boolean => 'problem' in advice && advice.problem === 'evidenceNotNeeded';
+
+/** The next step belongs to the title: first an edit, which no evidence mends, then whatever a click can bring, and then the rest. */
+function ofResults(record: CheckRecord, means: Means): Banner {
+  const { documents, strayProofs = [] } = record;
+  const result = resultHeadline(record);
+  const isEdited = result.tone === 'bad' || documents.some(({ next }) => next === 'review');
+  const isAnswered = documents.every(({ next }) => next === 'none');
+  const byFetching = fetchStep(means, isAnswered ? 'reports' : 'answer');
   // Until the evidence is fetched, nobody knows whether a visitor must wait or ask for a file.
   const advice = listAdvice(record).filter(
-    (one) => offer?.of !== 'evidence' || 'problem' in one || ['askSender', 'review'].includes(one.step),
+    (one) => byFetching === null || 'problem' in one || isAboutDocument(one),
   );
-  const headline = resultHeadline(record, advice.map(adviceLine));
-  const title = headline.tone === 'good' ? titleInPlaceOfGreen(strayProofs, offer) : null;
-  return { headline: title === null ? headline : { ...headline, tone: 'doubt', title }, showsReport: true };
+  const toSteps = (isChosen: (one: Advice) => boolean): readonly Step[] =>
+    advice.filter(isChosen).map((one) => stepOfAdvice(one, means));
+  const ofEdits = toSteps(isAboutDocument);
+  const ofProblems = toSteps((one) => 'problem' in one && !isAboutDocument(one) && !isRemark(one));
+  const ofAnswers = toSteps((one) => !('problem' in one) && !isAboutDocument(one));
+  const remarks = toSteps(isRemark).map(({ text }) => text);
+  const details = [...remarks, ...remarksOnTotals(record), hiddenLine(record), laboratoryLine(record)];
+  const rest = [...ofProblems, warningStep(means), ...ofAnswers];
+  const names = attentionLines(record);
+  const counts = countsLine(record);
+
+  if (isEdited) return bannerWith(result, counts, [...ofEdits, byFetching, ...rest], [...names, ...details]);
+  // The visitor has asked to hear the TAA, whose files may hold a doubt.
+  if (means.offer?.state === 'failed')
+    return bannerWith(warned(notFetched), counts, [byFetching, ...ofEdits, ...rest], [...names, ...details]);
+  if (result.tone === 'good' && strayProofs.length > 0)
+    return bannerWith(warned(missingDocument), counts, [...rest, byFetching], details);
+  const canFetchingHelp = documents.some(
+    (one) => one.integrity === 'matches' || (isCovered(one.answer) && one.next !== 'none'),
+  );
+  const steps = canFetchingHelp ? [byFetching, ...ofEdits, ...rest] : [...ofEdits, ...rest, byFetching];
+  return bannerWith(result, counts, steps, [...names, ...details]);
 }
 
-function titleInPlaceOfGreen(strayProofs: readonly string[], offer: Offer | null): Bilingual | null {
-  if (strayProofs.length > 0) return missingDocument;
-  // The visitor has asked to hear the TAA, whose files may hold a doubt.
-  return offer?.of === 'evidence' && offer.state === 'failed' ? notFetched : null;
-}
+const warned = (title: Bilingual): Pick<Headline, 'tone' | 'title'> => ({ tone: 'doubt', title });
 
 /** A change shows without any TAA, so the request to name one must not hide it. */
-function withoutTrust({ record }: CheckedOnPage, distrust: NoAnswer): Banner {
-  const request = presentNoAnswer(distrust);
-  if (resultHeadline(record).tone !== 'bad') return { headline: request, showsReport: false };
+function withoutTrust(record: CheckRecord, distrust: NoAnswer, means: Means): DocumentsBanner {
+  const request = bannerOfNoAnswer(distrust, means);
+  const result = resultHeadline(record);
+  if (result.tone !== 'bad') return { ...request, showsReport: false };
   const documents = record.documents.filter(
     ({ next, file }) => next === 'askSender' && distrust.files?.includes(file) !== true,
   );
-  const { en, ja } = request.title;
-  const reason = joinSentences(bilingual(`${en}.`, `${ja}。`), request.lead);
+  const steps = stepsFor(documents, record.checkedAt).map((one) => stepOfAdvice(one, means));
+  const { title, lead } = request;
+  const reason = bilingual(`${title.en}. ${lead.en}`, `${title.ja}。${lead.ja}`);
   return {
-    headline: resultHeadline(record, [...stepsFor(documents, record.checkedAt).map(adviceLine), reason]),
+    ...bannerWith(result, countsLine(record), steps, [...attentionLines(record), reason]),
     showsReport: true,
   };
 }

@@ -3,46 +3,46 @@
 import { fromBase64 } from '#base/base64.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { DAY_MS, type TaiNs } from '#base/time/types.js';
-import { joinSentences, type Section } from '#evidence/messages/text.js';
-import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import type { Section } from '#evidence/messages/text.js';
 import type { CheckRecord } from '../../documents/record.js';
 import type { DocumentFile } from '../../documents/source.js';
+import type { ListFinder } from '../../examination/file-evidence.js';
+import type { ServerVisit } from '../../fetching/server-visit.js';
+import { bannerOfAudits, wantedFor } from '../banner/audits.js';
+import type { Action, Banner, Means } from '../banner/banner.js';
 import { bannerOfDocuments } from '../banner/documents.js';
+import { offerText } from '../banner/fetching.js';
 import {
   checkWords,
   evidenceSection,
   fetchingHeadline,
   headlines,
-  moreFiles,
   needsGenesis,
   progressHeadline,
   taaSection,
 } from '../check-messages.js';
 import { checkOnPage, openPage, type OpenedPage } from '../checking.js';
-import { documentOf, whenChosen } from './choosing.js';
-import { element, inLanguage, language, requireElement, show } from './drawing.js';
-import { examine, mayBeDocument, findSubject, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
+import { FetchedFiles, type Offer, type Wanted } from '../fetched-files.js';
 import {
   findPrintedCertificate,
-  isInFolder,
   readGivenFile,
   readRoots,
   withClaimedDocuments,
   type PageFile,
 } from '../given-files.js';
-import { kindWords } from '../input-messages.js';
-import { folderAddress, visitServer } from './fetching.js';
-import { FetchedFiles, type Offer } from '../fetched-files.js';
-import type { ServerVisit } from '../../fetching/server-visit.js';
-import type { Headline } from '../../documents/output/report/markup.js';
-import { offerText } from '../missing-lists.js';
-import { presentAnswer, fileHashSections } from '../outcome-messages.js';
-import { showReport } from './report-drawing.js';
+import { fileHashSections } from '../outcome-messages.js';
+import { examine, findSubject, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
+import { RememberedFiles } from '../remembered-files.js';
 import { withFiles } from '../same-names.js';
+import { drawBanner, whenActed } from './banner-drawing.js';
+import { documentOf, whenChosen } from './choosing.js';
+import { inLanguage, language, requireElement } from './drawing.js';
+import { folderAddress, visitServer } from './fetching.js';
+import { drawFiles } from './file-list.js';
+import { pause } from './pacing.js';
+import { showReport } from './report-drawing.js';
 
 const PROGRESS_EVERY_MS = 500;
-/** The report names all documents. This list is only for removing a file, and shows further ones after a click. */
-const MAX_FILES_LISTED = 50;
 
 interface Fields
   extends
@@ -56,22 +56,21 @@ interface Fields
 /** The stricter checks that the visitor has asked for. */
 type Demand = Pick<VerifyRequest, 'confirmed' | 'outsideDateRoots'>;
 
-/** What one check has found so far. */
+/** One check, and what it has found so far. */
 interface Run {
   readonly now: TaiNs;
-  headline: Headline & { readonly sections?: readonly Section[] };
+  /** Aborts when the visitor cancels the check, or a newer check replaces it. */
+  readonly ending: AbortController;
+  /** Present if the visitor has pressed the button that fetches. */
+  server?: ServerVisit;
+  /** The run only reads new files, and a check follows. */
+  isAdding?: true;
+  banner: Banner & { readonly sections?: readonly Section[] };
   sections: Section[];
   record?: CheckRecord | null;
   offer?: Offer | null;
-  server?: ServerVisit | null;
-  tokens?: readonly TimeStampToken[];
+  wanted?: Wanted;
 }
-
-const newRun = (headline: Headline, sections: Section[] = []): Run => ({
-  now: taiFromDate(Date.now()),
-  headline,
-  sections,
-});
 
 const form = requireElement('form') as HTMLFormElement;
 const { chosen, folder, from, until, at, published, confirmed, outside, clear } = form.elements as Fields;
@@ -86,14 +85,29 @@ const builtIn = {
   evidence: builtInFiles('evidence')?.[0],
   isOfFolder: 'folder' in requireElement('main').dataset,
 };
+const remembered = new RememberedFiles(pause);
 /** Only on a page that may fetch, once its genesis is verified. */
 let fetched: FetchedFiles | undefined;
 let files: readonly PageFile[] = [];
-let isListComplete = false;
 /** Files are added one choice after the other, because each choice is compared with the earlier ones. */
 let adding = Promise.resolve();
-/** The state of the newest check. An older one ends when it sees that it was replaced. */
+/** Aborts when the visitor cancels, or starts again, so that files which are still being read do not appear afterwards. */
+let choice = new AbortController();
 let current: Run | null = null;
+
+/** Ends the running check, and shows this banner in place of the answer, which was about other files or evidence. */
+function begin(banner: Banner): Run {
+  current?.ending.abort();
+  const run = {
+    now: taiFromDate(Date.now()),
+    ending: new AbortController(),
+    banner,
+    sections: current?.sections ?? [],
+  };
+  current = run;
+  draw(run);
+  return run;
+}
 
 /** Days are those of the zone in which the table shows times. */
 function chosenPeriod(): { readonly from: TaiNs | null; readonly until: TaiNs | null } {
@@ -104,19 +118,23 @@ function chosenPeriod(): { readonly from: TaiNs | null; readonly until: TaiNs | 
   return { from: startOf(from, 0), until: startOf(until, 1) };
 }
 
-/** @returns the run, which a newer one may have replaced */
-async function check(server: ServerVisit | null = null): Promise<Run> {
-  const run = { ...newRun(progressHeadline(0, files.length)), server };
-  current = run;
+/** @param toFetch present after a click. The evidence files are then fetched first, and the lists as the documents need them */
+async function check(toFetch?: Wanted): Promise<void> {
+  const first = files.length === 0 ? headlines.waiting : progressHeadline(0, files.length);
+  const run = begin(toFetch === undefined ? first : fetchingHeadline);
   try {
+    if (toFetch !== undefined) {
+      run.server = visitServer(run.ending.signal);
+      await fetched?.fetchEvidence(run.server, toFetch, run.now);
+    }
     await answer(run);
   } catch (error) {
-    if (run !== current) return run;
-    // Replace the previous answer, which was about other files.
+    if (run !== current) return;
     report(run, headlines.failed);
     throw error;
+  } finally {
+    if (run === current) remembered.forgetBytes();
   }
-  return run;
 }
 
 async function answer(run: Run): Promise<void> {
@@ -125,9 +143,11 @@ async function answer(run: Run): Promise<void> {
     confirmed: confirmed.checked,
     ...(rootFiles.length > 0 && { outsideDateRoots: await readRoots(rootFiles) }),
   };
-  const sorted = await withClaimedDocuments(files);
+  run.ending.signal.throwIfAborted();
+  const given = await remembered.forCheck(files);
+  const sorted = await withClaimedDocuments(given);
   const printed = await findPrintedCertificate(sorted);
-  if (run !== current) return;
+  run.ending.signal.throwIfAborted();
   const page = openPage(builtIn, run.now, demand);
   form.hidden = page === null;
   if (page === null) {
@@ -141,29 +161,38 @@ async function answer(run: Run): Promise<void> {
     page.pools && taaSection(page.trusted),
   ].filter((section) => section !== null);
   const asksMoment =
-    files.length > 0 && printed === null && findSubject({ files: sorted, builtIn }) === 'audits';
+    given.length > 0 && printed === null && findSubject({ files: sorted, builtIn }) === 'audits';
   requireElement('#moment').hidden = !asksMoment;
   for (const field of [from, until])
     field.parentElement?.toggleAttribute('hidden', asksMoment || printed !== null);
-  if (files.length === 0) {
-    const lead = joinSentences(headlines.waiting.lead, page.pools === null ? needsGenesis : null);
-    report(run, { ...headlines.waiting, lead });
+  if (given.length === 0) {
+    report(run, { ...headlines.waiting, details: page.pools === null ? [needsGenesis] : [] });
     return;
   }
   const request = {
     files: sorted,
+    fetched: fetched?.evidenceFiles,
     printed,
     builtIn,
     at: asksMoment ? at.value : '',
     published: published?.value ?? '',
   };
   const outcome = examine({ ...request, ...demand }, run.now);
-  if (outcome.is === 'documents') await checkDocuments(run, demand, page, outcome);
-  else report(run, presentAnswer(outcome, run.now));
+  if (outcome.is === 'documents') await checkDocuments(run, given, demand, page, outcome);
+  else answerAudits(run, page, outcome);
+}
+
+function answerAudits(run: Run, { evidence }: OpenedPage, outcome: VerifyOutcome): void {
+  const wanted = wantedFor(outcome);
+  const summary = [evidence, ...(fetched?.summaries ?? [])].find(
+    (one) => one && wanted.devices.includes(one.device),
+  );
+  report(run, bannerOfAudits(outcome, run.now, offerTo(run, wanted, []), summary?.tsa));
 }
 
 async function checkDocuments(
   run: Run,
+  given: readonly PageFile[],
   demand: Demand,
   { pools }: OpenedPage,
   { trusted, distrust }: Extract<VerifyOutcome, { is: 'documents' }>,
@@ -173,61 +202,88 @@ async function checkDocuments(
     report(run, headlines.wrongPeriod);
     return;
   }
-  let nextReport = 0;
-  const onProgress = (done: number, count: number): void => {
-    if (run !== current) throw new Error('a newer check has replaced this one');
-    if (performance.now() < nextReport) return;
-    nextReport = performance.now() + PROGRESS_EVERY_MS;
-    report(run, progressHeadline(done, count));
-  };
-  onProgress(0, files.length);
-  const checked = await checkOnPage({
-    files,
+  const progress = new Progress(run, given.length);
+  const findList = fetched?.listFinder(run.server ?? null);
+  const { record, further, tokens, unfoundLists } = await checkOnPage({
+    files: given,
     trusted,
     pools,
-    findList: fetched?.listFinder(run.server ?? null),
+    findList: run.server === undefined ? findList : findList && progress.counting(findList),
     isUnfetched: fetched?.isUnfetched,
     fetched: fetched?.evidenceFiles,
     checkedAt: run.now,
     ...period,
     ...demand,
-    onProgress,
+    onProgress: (done, count) => progress.note(done, count),
+    beforeVerdict: () => pause().then(() => progress.note()),
   });
-  const { record, further } = checked;
+  await pause();
   run.sections.push(
     ...(fetched?.summaries ?? []).map((summary) => evidenceSection(summary, run.now, 'fetched')),
     ...further.map((summary) => evidenceSection(summary, run.now, 'added')),
     ...fileHashSections(trusted),
   );
-  run.tokens = checked.tokens;
-  run.offer =
-    fetched?.offerFor({ tokens: checked.tokens, devices: [] }, checked.unfoundLists, run.now) ?? null;
-  const { headline, showsReport } = bannerOfDocuments(checked, distrust, run.offer);
-  report(run, headline, showsReport ? record : null);
-}
-
-/** One click fetches the evidence files, and then the lists that the same files still need. Files that are added meanwhile need a click of their own. */
-async function fetchOffered(clicked: Run): Promise<void> {
-  const clickedFiles = files;
-  const server = visitServer(new AbortController().signal);
-  clicked.offer = null;
-  report(clicked, fetchingHeadline);
-  await fetched?.fetchEvidence(
-    server,
-    { tokens: clicked.tokens ?? [], devices: [] },
-    taiFromDate(Date.now()),
+  const banner = bannerOfDocuments(record, distrust, offerTo(run, { tokens, devices: [] }, unfoundLists));
+  report(
+    run,
+    banner,
+    banner.showsReport ? { ...record, servedLists: fetched && [fetched.servedLists] } : null,
   );
-  await check(files === clickedFiles ? server : null);
 }
 
-function report(run: Run, headline: Headline, record: CheckRecord | null = null): void {
-  Object.assign(run, { headline, record });
+/** Shows how far a run is, and ends a run that was cancelled or replaced. */
+class Progress {
+  readonly #run: Run;
+  readonly #lists = new Set<string>();
+  #done = 0;
+  #count: number;
+  #nextReport = 0;
+
+  constructor(run: Run, count: number) {
+    this.#run = run;
+    this.#count = count;
+  }
+
+  /** The steps of a check each count the files from their own start, and the number must not go back. */
+  note(done = 0, count = this.#count): void {
+    this.#run.ending.signal.throwIfAborted();
+    this.#done = Math.max(this.#done, done);
+    this.#count = count;
+    if (performance.now() < this.#nextReport) return;
+    this.#nextReport = performance.now() + PROGRESS_EVERY_MS;
+    report(this.#run, progressHeadline(this.#done, count, this.#lists.size));
+  }
+
+  counting(findList: ListFinder): ListFinder {
+    return (name, token) => {
+      this.#lists.add(name);
+      return findList(name, token);
+    };
+  }
+}
+
+/** Notes in the run what its button would fetch. */
+function offerTo(run: Run, wanted: Wanted, unfoundLists: readonly string[]): Means {
+  const offer = fetched?.offerFor(wanted, unfoundLists, run.now) ?? null;
+  Object.assign(run, { wanted, offer });
+  const names = new Set(files.map(({ name }) => name));
+  return {
+    offer,
+    fetchButton: builtIn.isOfFolder ? checkWords.fetchEvidence : checkWords.fetchLists,
+    isPublished: location.protocol !== 'file:' && (builtIn.isOfFolder || builtIn.evidence !== undefined),
+    warnings: fetched?.warningsFor(wanted) ?? [],
+    isGiven: (name) => names.has(name),
+  };
+}
+
+function report(run: Run, banner: Run['banner'], record: CheckRecord | null = null): void {
+  Object.assign(run, { banner, record });
   if (run === current) draw(run);
 }
 
-function draw({ headline, sections, record = null, offer = null }: Run): void {
-  const own = headline.sections ?? [];
-  show({ ...headline, sections: own.length > 0 ? own : sections });
+function draw({ banner, sections, record = null, offer = null }: Run): void {
+  const own = banner.sections ?? [];
+  drawBanner(banner, own.length > 0 ? own : sections);
   showReport(record);
   if (lists === null) return;
   lists.hidden = offer === null;
@@ -236,71 +292,86 @@ function draw({ headline, sections, record = null, offer = null }: Run): void {
   requireElement('button', lists).hidden = offer.state === 'onDisk';
 }
 
-function rowOf(file: PageFile, subject: ReturnType<typeof findSubject>): HTMLElement {
-  const word = checkWords.remove[language()];
-  const remove = element('button', { type: 'button', 'aria-label': `${word}: ${file.name}` }, word);
-  remove.addEventListener('click', () => {
-    setFiles(files.filter((other) => other !== file));
-    chosen.focus();
-  });
-  const kind = subject === 'documents' && mayBeDocument(file) ? 'document' : file.kind;
-  const label = element('span', { class: `kind ${kind}` }, kindWords[kind][language()]);
-  return element('li', {}, label, element('bdi', {}, file.name), remove);
-}
-
-function moreRow(count: number): HTMLElement {
-  const more = element('button', { type: 'button' }, moreFiles(count)[language()]);
-  more.addEventListener('click', () => {
-    isListComplete = true;
-    drawFiles();
-    requireElement('#files').querySelectorAll('button')[MAX_FILES_LISTED]?.focus();
-  });
-  return element('li', {}, more);
-}
-
-function drawFiles(): void {
-  const listed = files.filter((file) => !isInFolder(file) || file.kind === 'genesis');
-  const shown = isListComplete ? listed : listed.slice(0, MAX_FILES_LISTED);
-  const subject = findSubject({ files, builtIn });
-  const list = requireElement('#files');
-  list.replaceChildren();
-  for (const file of shown) list.append(rowOf(file, subject));
-  if (shown.length < listed.length) list.append(moreRow(listed.length - shown.length));
-  requireElement('#given').hidden = listed.length === 0;
+function drawGivenFiles(): void {
+  drawFiles(files, findSubject({ files, builtIn }) === 'documents', remove);
   clear.hidden = files.length === 0;
 }
 
 function setFiles(next: readonly PageFile[]): void {
   files = next;
-  drawFiles();
+  drawGivenFiles();
   void check();
 }
 
+function remove(isRemoved: (file: PageFile) => boolean): void {
+  setFiles(files.filter((file) => !isRemoved(file)));
+  chosen.focus();
+}
+
 /** Adds to the files so far, because a token is often chosen after its document. */
-async function add(documents: readonly DocumentFile[]): Promise<void> {
-  interrupt(progressHeadline(0, documents.length));
-  const added: PageFile[] = [];
-  for (const file of documents) added.push(await readGivenFile(file));
-  setFiles(await withFiles(files, added));
+async function add(documents: readonly DocumentFile[], { signal }: AbortController): Promise<void> {
+  const isDropped = (): boolean => signal.aborted;
+  if (isDropped()) return;
+  const run = begin(progressHeadline(0, documents.length));
+  run.isAdding = true;
+  const progress = new Progress(run, documents.length);
   // Files can be dropped anywhere on the page, and the answer is at its top.
   scrollTo(0, 0);
+  const added: PageFile[] = [];
+  for (const file of documents) {
+    added.push(await readGivenFile(file));
+    await pause();
+    if (isDropped()) return;
+    if (run === current) progress.note(added.length);
+  }
+  const all = await withFiles(files, added);
+  if (!isDropped()) setFiles(all);
 }
 
-function interrupt(headline: Headline): void {
-  current = newRun(headline, current?.sections);
-  report(current, headline);
+function dropChoice(): void {
+  choice.abort();
+  choice = new AbortController();
 }
 
+/** If the visitor cancels a fetch or the reading of new files, the page answers with what it has. */
+function cancel(): void {
+  dropChoice();
+  if (current?.server !== undefined || current?.isAdding === true) void check();
+  else begin(headlines.cancelled);
+}
+
+function act(action: Action): void {
+  switch (action.is) {
+    case 'cancel':
+      cancel();
+      break;
+    case 'remove': {
+      const names = new Set(action.files);
+      remove(({ name }) => names.has(name));
+      break;
+    }
+    case 'clearPeriod':
+      for (const field of [from, until]) field.value = '';
+      void check();
+      break;
+    case 'checkAgain':
+      void check();
+      break;
+  }
+}
+
+whenActed(act);
 whenChosen(
   [chosen, folder],
   (documents) => {
-    adding = adding.then(() => add(documents));
+    const own = choice;
+    adding = adding.then(() => add(documents, own));
   },
-  () => interrupt(headlines.folderRefused),
+  () => begin(headlines.folderRefused),
 );
 form.addEventListener('change', ({ target }) => {
-  // `whenChosen` takes the files of those two.
-  if (target !== chosen && target !== folder) void check();
+  // `whenChosen` takes the files of the first two, and the fingerprint is checked as it is typed.
+  if (target !== chosen && target !== folder && target !== published) void check();
 });
 // An answer must not stay on the page beside a fingerprint for which it was not given.
 published?.addEventListener('input', () => void check());
@@ -311,16 +382,13 @@ form.addEventListener('submit', (event) => {
 });
 clear.addEventListener('click', () => {
   for (const field of form.querySelectorAll<HTMLInputElement>('input:not([type=checkbox])')) field.value = '';
-  isListComplete = false;
   confirmed.checked = false;
-  setFiles([]);
-  chosen.focus();
+  dropChoice();
+  remove(() => true);
 });
-lists?.querySelector('button')?.addEventListener('click', () => {
-  if (current !== null) void fetchOffered(current);
-});
+lists?.querySelector('button')?.addEventListener('click', () => void check(current?.wanted));
 inLanguage(checkWords, () => {
-  drawFiles();
+  drawGivenFiles();
   // Another language has another zone, and so another period.
   if (current === null || from.value + until.value !== '') void check();
   else draw(current);

@@ -7,13 +7,17 @@ export const documentOf = (file: File): DocumentFile => ({
   open: () => Promise.resolve(blobSource(file)),
 });
 
-const openEntry = (entry: FileSystemFileEntry): Promise<ByteSource> =>
-  new Promise<File>((resolve, reject) => entry.file(resolve, reject)).then(blobSource);
+/** An entry would give the newest contents at each opening. A file keeps to those of the drop, so that a change shows as a failed read. */
+function documentOfEntry(entry: FileSystemFileEntry): DocumentFile {
+  let file: Promise<File> | undefined;
+  const open = async (): Promise<ByteSource> =>
+    blobSource(await (file ??= new Promise<File>((resolve, reject) => entry.file(resolve, reject))));
+  return { name: entry.fullPath.slice(1), open };
+}
 
 /** All files in a dropped folder. */
 async function documentsBelow(entry: FileSystemEntry): Promise<readonly DocumentFile[]> {
-  const name = entry.fullPath.slice(1);
-  if (entry.isFile) return [{ name, open: () => openEntry(entry as FileSystemFileEntry) }];
+  if (entry.isFile) return [documentOfEntry(entry as FileSystemFileEntry)];
   const reader = (entry as FileSystemDirectoryEntry).createReader();
   const found: (readonly DocumentFile[])[] = [];
   // A browser lists at most 100 entries at a time.

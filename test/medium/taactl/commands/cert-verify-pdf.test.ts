@@ -288,12 +288,12 @@ test.serial(
 
 test.serial('a provisional certificate stays amber on the page, which asks to compare too', async (t) => {
   const { own, genesis } = await stories();
-  const { tone, title, lead } = presentAnswer(
+  const { tone, hint, lead } = presentAnswer(
     await onPage({ 'a.pdf': await own.print([]), genesis }),
     taiNs(0n),
   );
   t.is(tone, 'doubt');
-  t.regex(title.en, /^Compare the printed values/);
+  t.regex(hint?.en ?? '', /^Compare the printed values/);
   t.regex(lead.en, /^Provisional: the attached certificate/);
 });
 

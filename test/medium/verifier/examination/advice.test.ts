@@ -7,6 +7,8 @@ import { decodeProofFile } from '#evidence/proof/file.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import type { FileProblem } from '#verifier/examination/advice.js';
 import { problemWords } from '#verifier/pages/banner/advice.js';
+import { zipOf } from '../../../support/verifier/documents/zip.js';
+import { wholeText } from '../../../support/verifier/pages/banners.js';
 import { readGivenFile } from '#verifier/pages/given-files.js';
 import { withFiles } from '#verifier/pages/same-names.js';
 import { proofFor } from '../../../support/answers/hostile-sender/dispute.js';
@@ -38,8 +40,11 @@ async function tell() {
 let told: ReturnType<typeof tell> | undefined;
 const story = () => (told ??= tell());
 
-const leadOf = async (reader: Reader, files: NamedFiles): Promise<string> =>
-  ((await reader.checkOnPage(files)).banner?.lead.en ?? '').replaceAll(/[\u2068\u2069]/g, '');
+/** The banner with its details. */
+async function leadOf(reader: Reader, files: NamedFiles): Promise<string> {
+  const { banner } = await reader.checkOnPage(files);
+  return (banner ? wholeText(banner).en : '').replaceAll(/[\u2068\u2069]/g, '');
+}
 
 test('with the token forgotten, cut off or wrong, the page names the token, and never the proof file', async (t) => {
   const { reader, token, proof } = await story();
@@ -66,6 +71,7 @@ test('each fault of the files gets its own advice, and no other', async (t) => {
   const doubts = parts.find(isDoubtsFile) as Uint8Array;
   const foreign = doubts.with(Buffer.from(doubts).indexOf('/log\n') - 1, 0x7a);
   const cases: readonly (readonly [FileProblem, NamedFiles])[] = [
+    ['noStamp', { 'a.txt': invoice }],
     ['stampFileMissing', { 'a.txt': invoice, 'a.txt.proof': proof }],
     ['stampFileUnreadable', { ...good, 'a.tsr': token.subarray(0, 300) }],
     ['otherStampFile', { ...good, 'a.tsr': tokenOver(second) }],
@@ -78,7 +84,7 @@ test('each fault of the files gets its own advice, and no other', async (t) => {
   ];
   for (const [problem, files] of cases) {
     const lead = await leadOf(reader, files);
-    const given = Object.entries(problemWords).filter(([, { en }]) => lead.includes(en));
+    const given = Object.entries(problemWords).filter(([, { en }]) => lead.includes(en.slice(0, 60)));
     t.deepEqual(
       given.map(([name]) => name),
       [problem],
@@ -166,4 +172,16 @@ test('a file that was edited after it was added says so, and is replaced when it
     length: 1,
     0: { name: 'a.txt', open: again.open },
   });
+});
+
+test('the banner offers to remove a stray file, also from a folder, but not from a ZIP file', async (t) => {
+  const { reader, token, proof, secondProof } = await story();
+  const good = { 'a.txt': invoice, 'a.tsr': token, 'a.txt.proof': proof };
+  const inFolder = (await reader.checkOnPage({ ...good, 'sent/b.proof': secondProof })).banner;
+  t.deepEqual(inFolder?.action, { is: 'remove', files: ['sent/b.proof'] });
+  t.regex(inFolder?.lead.en ?? '', /press “Remove”/);
+  const zip = zipOf([...Object.entries(good), ['b.proof', secondProof]]);
+  const inZip = (await reader.checkOnPage({ 'sent.zip': zip })).banner;
+  t.is(inZip?.action, undefined);
+  t.regex(inZip?.lead.en ?? '', /^(?!.*remove).*for another document/i);
 });

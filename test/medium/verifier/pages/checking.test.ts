@@ -10,7 +10,8 @@ import { checkOnPage, openPage } from '#verifier/pages/checking.js';
 import type { GivenFile } from '#verifier/pages/outcome.js';
 import { readGivenFile, readRoots, recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
-import { oneMoreStep } from '#verifier/pages/missing-lists.js';
+import { bannerOfDocuments } from '#verifier/pages/banner/documents.js';
+import { savedPage } from '../../../support/verifier/pages/banners.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
@@ -67,8 +68,8 @@ test('the page says "One more step" only if a missing list is all that stands ag
   const { invoice, list, evidence } = scene;
   const waiting = await recordOnPage(scene, { 'a.pdf': invoice });
   t.regex(
-    oneMoreStep(waiting, null)?.lead.en ?? '',
-    /^1 document matches its stamp\. To check the date, add/,
+    bannerOfDocuments(waiting, undefined, savedPage).lead.en,
+    /^1 document matches its stamp\.\n.*Ask the TSA for the proof file or for its hourly lists/,
   );
   const companions: Readonly<Record<string, Files>> = {
     'the list': { 'hour.tokens': list },
@@ -77,8 +78,10 @@ test('the page says "One more step" only if a missing list is all that stands ag
     'a document without a stamp': { 'b.txt': bytesOf('Dear court') },
     'damaged evidence': { 'newer.evidence': evidence.subarray(0, -1) },
   };
-  for (const [what, files] of Object.entries(companions))
-    t.is(oneMoreStep(await recordOnPage(scene, { 'a.pdf': invoice, ...files }), null), null, what);
+  for (const [what, files] of Object.entries(companions)) {
+    const record = await recordOnPage(scene, { 'a.pdf': invoice, ...files });
+    t.not(bannerOfDocuments(record, undefined, savedPage).title.en, 'One more step', what);
+  }
 });
 
 test('a page whose genesis or evidence is damaged, or of another TAA, does not open', async (t) => {

@@ -1,6 +1,6 @@
 /** A clerk gives the page what a sender has sent, with files missing or wrong, in a real browser. The banner says what is wrong, and what to do. */
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
@@ -12,6 +12,7 @@ import { ArchivedLog } from '../../../support/archive/archived-log.js';
 import { barriersOf, startBrowser } from '../../../support/browser.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
+import { countSentences } from '../../../support/verifier/pages/banners.js';
 import { taactl } from '../../../support/taactl/run.js';
 
 const TIMEOUT_MS = 100_000;
@@ -107,7 +108,7 @@ async function openPage(t: ExecutionContext, nowMs: number, genesis?: Uint8Array
       await page.keyboard.press('Enter');
     },
     startAgain: () => page.locator('#clear').click(),
-    /** Waits for the words in the banner, in each language that is given, and checks its colour. */
+    /** Waits for the words in the banner or its details, in each language that is given, and checks its colour and its length. */
     async shows(tone: string, english: RegExp, japanese?: RegExp): Promise<void> {
       for (const [language, words] of [
         ['ja', japanese],
@@ -115,7 +116,12 @@ async function openPage(t: ExecutionContext, nowMs: number, genesis?: Uint8Array
       ] as const) {
         if (words === undefined) continue;
         await page.locator(`nav [lang=${language}]`).click();
-        await banner.filter({ hasText: words }).waitFor();
+        const isShown = async (): Promise<boolean> =>
+          words.test((await page.locator('#verdict, #remarks').allTextContents()).join(' '));
+        for (const end = performance.now() + TIMEOUT_MS; !(await isShown()); await page.waitForTimeout(50))
+          if (performance.now() > end)
+            t.fail(`${String(words)} is not in: ${await page.locator('main').innerText()}`);
+        t.true(countSentences(await banner.locator('p').innerText()) <= 2);
         t.is(await banner.getAttribute('class'), tone, String(words));
       }
     },
@@ -183,7 +189,7 @@ test.serial(
     await startAgain();
     await giveFolder('2027-01', asInvoice(invoice));
     await giveFolder('2027-01', altered);
-    await shows('bad', /Altered: .2027-01\/invoice \(2\)\.txt[^]*2 documents/);
+    await shows('bad', /2 documents[^]*Altered: .2027-01\/invoice \(2\)\.txt/);
 
     await startAgain();
     await give(asInvoice({ ...invoice, proof: early.proof }));
@@ -235,13 +241,13 @@ test.serial('a provisional answer says until when to wait, and after that date w
   await shows(
     'doubt',
     /invoice\.txt.: Wait until \d{4}-.*new proof file/,
-    /までお待ちください.*新しい証明ファイル/,
+    /まで待ってから.*新しい証明ファイル/,
   );
   for (const days of [4, 30]) {
     await page.clock.setFixedTime(early.nowMs + days * DAY_MS);
     await startAgain();
     await give(files);
-    await shows('doubt', /invoice\.txt.: Newer evidence is needed\. Ask the sender/, /新しい証拠が必要です/);
+    await shows('doubt', /invoice\.txt.: Ask the sender or the TSA for a new proof/, /新しい証明ファイルを/);
     t.notRegex(await page.locator('main').innerText(), /Wait until|evidence after/);
   }
 });
@@ -295,4 +301,65 @@ test.serial('a green banner does not outlast an edit of the fingerprint', async 
   await shows('good', /Every document is unchanged/);
   await page.locator('#published').fill(hashGenesisFile(new LongLog().genesisFile).fingerprint);
   await shows('bad', /Not verified/);
+});
+
+test.serial(
+  'a document alone is asked for its stamp file, and a button takes each step that it can',
+  async (t) => {
+    const { invoice, order, genesis, nowMs } = await stampDocuments(t);
+    const { page, give, giveFolder, startAgain, shows } = await openPage(t, nowMs, genesis);
+    const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
+    await give({ 'invoice.txt': invoice.document });
+    await shows('doubt', /Add its stamp file .* with “Choose files”/, /「ファイルを選択」から追加/);
+    await startAgain();
+    await giveFolder('sent', { ...asInvoice(invoice), 'order.txt.proof': order.proof });
+    await shows('doubt', /sent\/order\.txt\.proof.*press “Remove”/, /「外す」を押して/);
+    await press('Remove');
+    await shows('good', /1 document: 1 Yes/);
+
+    await page.getByText('More options').click();
+    await page.getByLabel('Last day').fill('2020-01-01');
+    await shows(
+      'plain',
+      /No document lies in the period.*press “Show all dates”/,
+      /指定した期間の文書はありません/,
+    );
+    t.deepEqual(await barriersOf(page), []);
+    await press('Show all dates');
+    await shows('good', /1 document: 1 Yes/);
+    await press('Remove: sent/');
+    await shows('plain', /No files yet/);
+  },
+);
+
+test.serial('a document that is edited on the disk loses its Yes at the next answer', async (t) => {
+  const { invoice, order, genesis, nowMs } = await stampDocuments(t);
+  const { page, give, shows } = await openPage(t, nowMs, genesis);
+  const path = join(directoryFor(t), 'invoice.txt');
+  writeFileSync(path, invoice.document);
+  await page.locator('#chosen').setInputFiles(path);
+  await give({ 'invoice.tsr': invoice.token, 'invoice.txt.proof': invoice.proof });
+  await shows('good', /1 document: 1 Yes/);
+  writeFileSync(path, ALTERED);
+  utimesSync(path, 1e9, 1e9);
+  await give({ 'order.txt': order.document, 'order.tsr': order.token, 'order.txt.proof': order.proof });
+  await shows('doubt', /invoice\.txt.: This file cannot be read, or was changed after you added it/);
+  await page.locator('#chosen').setInputFiles(path);
+  await shows('bad', /Altered: .invoice\.txt/);
+});
+
+test.serial('the table shows the problems first, and further documents on demand', async (t) => {
+  const { invoice, genesis, nowMs } = await stampDocuments(t);
+  const { page, give, shows } = await openPage(t, nowMs, genesis);
+  const copies = Object.fromEntries(
+    Array.from({ length: 110 }, (_, i) => [`${100 + i}.txt`, invoice.document]),
+  );
+  await give({ ...asInvoice(invoice), ...copies, 'z.txt': ALTERED, 'z.txt.tsr': invoice.token });
+  await shows('bad', /112 documents: 111 Yes, by audits; 1 Altered/);
+  const rows = page.locator('#rows tbody');
+  t.is(await rows.count(), 100);
+  t.regex(await rows.first().innerText(), /z\.txt/);
+  await page.getByRole('button', { name: 'Next documents' }).click();
+  t.is(await rows.count(), 12);
+  t.true(await page.getByRole('button', { name: 'Next documents' }).isDisabled());
 });

@@ -94,7 +94,7 @@ test.serial('the published page checks files and folders without a network, and 
   await page.emulateMedia({ media: 'print' });
   t.regex(
     await page.locator('body').innerText(),
-    /^(?!.*Choose)Report on.*3 documents.*fingerprint.*Period.*Checked on.*taa \d.*Total\s+3.*SHA-256 \w{64}/s,
+    /^(?!.*Choose a folder)Report on.*3 documents.*fingerprint.*Period.*Checked on.*taa \d.*Total\s+3.*SHA-256 \w{64}/s,
   );
   await page.emulateMedia({ media: 'screen' });
   const [download] = await Promise.all([
@@ -167,7 +167,7 @@ test.serial(
     let isDown = true;
     const server = createServer(({ url = '' }, response) => {
       if (!/\.(html|ico)$/.test(url)) requests.push(url);
-      if (isDown && url.endsWith('.tokens')) response.writeHead(503).end();
+      if (isDown && url.endsWith('.tokens')) response.writeHead(500).end();
       else response.writeHead(site.has(url) ? 200 : 404).end(site.get(url));
     }).listen(0, '127.0.0.1');
     t.teardown(() => void server.close());
@@ -184,8 +184,8 @@ test.serial(
     await says('shows the server of this page the hours');
     t.deepEqual([requests, await barriersOf(page)], [[], []]);
     await button.click();
-    await says('The download of the TSA’s list failed');
-    t.notRegex(await page.locator('main').innerText(), /published some days after/);
+    await says('The server answers with an error (HTTP 500)');
+    t.notRegex(await page.locator('main').innerText(), /does not have/);
     isDown = false;
     await button.click();
     await says('The server does not have them');
@@ -396,7 +396,7 @@ test.serial(
     await says('1 document: 1 Yes, by audits');
     await give('Choose files', 'earlier.proof', doubted);
     await says('1 document: 1 In doubt');
-    t.regex(await page.locator('#verdict').innerText(), /lists of doubts that contradict each other/);
+    t.regex(await page.locator('#remarks').innerText(), /lists of doubts that contradict each other/);
     t.deepEqual(await barriersOf(page), []);
   },
 );

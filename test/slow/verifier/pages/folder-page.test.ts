@@ -7,6 +7,8 @@ import test, { type ExecutionContext } from 'ava';
 import { bytesOf } from '#base/bytes.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { printCertificate } from '#operations/auditor/printed-certificate.js';
 import { folderPage } from '#verifier/pages/pages.js';
 import { barriersOf, startBrowser } from '../../../support/browser.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -77,22 +79,29 @@ test.serial(
   },
 );
 
-test.serial("the folder's page tells a failed server from a list that is not published", async (t) => {
-  const { invoice, evidence, list, site, give, says, button } = await visitFolder(t);
-  await give({ 'invoice.pdf': invoice });
-  await says('One more step');
-  site.files.set(EVIDENCE, '<html>Log in');
-  site.files.set(list.name, 403);
-  await button.click();
-  await says('The download of the TAA’s evidence failed');
-  site.files.set(EVIDENCE, evidence);
-  await button.click();
-  await says('The server does not have them');
-  site.files.set(list.name, list.bytes);
-  await button.click();
-  await says('1 document: 1 Yes');
-  t.deepEqual(site.takeRequests(), [INDEX, EVIDENCE, EVIDENCE, list.name, list.name]);
-});
+test.serial(
+  "the folder's page names each failure of its server, and keeps the button that tries again",
+  async (t) => {
+    const { invoice, evidence, list, site, give, says, button } = await visitFolder(t);
+    await give({ 'invoice.pdf': invoice });
+    await says('One more step');
+    site.files.set(EVIDENCE, '<html>Log in');
+    site.files.set(list.name, 403);
+    await button.click();
+    await says(/A web page came in place of the file.*Press “Fetch the evidence” to try again/);
+    await says(`/taa/${EVIDENCE}`);
+    site.files.set(EVIDENCE, evidence);
+    await button.click();
+    await says('does not have these lists (HTTP 403)');
+    site.files.set(list.name, list.bytes.subarray(0, -9));
+    await button.click();
+    await says(/The server's file is damaged or wrong\..*tell the TAA/);
+    site.files.set(list.name, list.bytes);
+    await button.click();
+    await says('1 document: 1 Yes');
+    t.deepEqual(site.takeRequests(), [INDEX, EVIDENCE, EVIDENCE, list.name, INDEX, list.name, list.name]);
+  },
+);
 
 test.serial(
   "the folder's page finds a doubt beside a proof, and no old file takes that doubt back",
@@ -158,7 +167,73 @@ test.serial(
     await says('One more step');
     await button.click();
     await says('on record since');
-    await says('The download of the TAA’s evidence failed');
+    await says('The server answers with an error (HTTP 500)');
     t.deepEqual(site.takeRequests().toSorted(), [INDEX, 'other.evidence', EVIDENCE, list.name].toSorted());
+  },
+);
+
+test.serial(
+  "the folder's page can cancel a server that hangs, and names a cache that holds its files",
+  async (t) => {
+    const { invoice, site, page, give, says, button } = await visitFolder(t);
+    await give({ 'invoice.pdf': invoice });
+    await page.route(`**/${EVIDENCE}`, () => undefined, { times: 1 });
+    const hanging = page.waitForRequest(`**/${EVIDENCE}`);
+    await button.click();
+    await hanging;
+    await page.getByRole('button', { name: 'Cancel' }).click();
+    await says('To check the date, press “Fetch the evidence”.');
+    site.headers = { age: '72000' };
+    await button.click();
+    await page.locator('#verdict.good').getByText('(Age: 72000)').waitFor();
+  },
+);
+
+test.serial("the folder's page never asks for a file by its date", async (t) => {
+  const { tsa, invoice, site, page, give, says, button } = await visitFolder(t);
+  site.headers = { 'last-modified': 'Fri, 01 Jan 2100 00:00:00 GMT' };
+  for (const days of [0, 1]) {
+    await page.clock.setFixedTime(tsa.daysLater(days));
+    await page.reload();
+    await give({ 'invoice.pdf': invoice });
+    await button.click();
+    await says('1 document: 1 Yes');
+  }
+  t.is(site.requestsByDate, 0);
+});
+
+test.serial("on the folder's page, an old printed certificate is one click from its answer", async (t) => {
+  const { tsa, site, page, give, says, button } = await visitFolder(t);
+  const { genesis, device } = tsa;
+  const receipt = await receiptFromLog(tsa.tsa.log(), device, 1);
+  const printed = { genesis, receipt, doubts: [await tsa.tsa.doubtsFile()], present: 'justFetched' } as const;
+  const { pdf } = await printCertificate(
+    printed,
+    { taa: null, subscriber: null, tsa: null, origin: 'typed' },
+    'en',
+  );
+  tsa.idle(10).tsa.audit();
+  site.files.set(EVIDENCE, await evidenceFileOf(tsa.tsa));
+  await page.clock.setFixedTime(tsa.now);
+  await give({ 'certificate.pdf': pdf });
+  await says(/^The printed text is not checked\.\s+To complete the answer, press “Fetch the evidence”\.$/);
+  await button.click();
+  await page.locator('#verdict').getByText('Compare the printed values').waitFor();
+  await says(/^Yes.*Example TSA/);
+  t.deepEqual(site.takeRequests(), [INDEX, EVIDENCE]);
+});
+
+test.serial(
+  "on the folder's page, a provisional answer says to fetch, and then when to come back",
+  async (t) => {
+    const { tsa, site, page, give, says, button } = await visitFolder(t);
+    const fresh = await tsa.stampPdf('of today');
+    tsa.tsa.audit();
+    site.files.set(EVIDENCE, await evidenceFileOf(tsa.tsa));
+    await page.clock.setFixedTime(tsa.now);
+    await give({ 'fresh.pdf': fresh, 'fresh.pdf.proof': await tsa.proof() });
+    await says(/1 Provisional\.\s+To complete the answer, press “Fetch the evidence”/);
+    await button.click();
+    await says(/1 Provisional\.\s+.fresh\.pdf.: Come back to this page after 20/);
   },
 );

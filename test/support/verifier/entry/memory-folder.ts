@@ -17,6 +17,7 @@ export class MemoryFolder {
   isDown = false;
   /** Of each response with a file. */
   headers: Record<string, string> = {};
+  requestsByDate = 0;
   #requests: string[] = [];
   readonly #genesis: Uint8Array;
 
@@ -56,7 +57,8 @@ export class MemoryFolder {
 
   /** Serves the folder on loopback. Like many servers, it lets a browser keep each file for a day. @returns its address */
   async serve(t: ExecutionContext): Promise<string> {
-    const server = createServer(({ url = '' }, response) => {
+    const server = createServer(({ url = '', headers }, response) => {
+      if (headers['if-modified-since'] !== undefined && !url.endsWith('.html')) this.requestsByDate++;
       const answer = url.startsWith('/taa/') ? this.read(url.slice(5)) : new Response(null, { status: 404 });
       response.writeHead(answer.status, { 'cache-control': 'max-age=86400', ...this.headers });
       void answer.bytes().then((bytes) => response.end(bytes));

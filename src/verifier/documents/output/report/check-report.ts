@@ -21,13 +21,11 @@ import {
   documentCount,
   hasSeveralTaas,
   hiddenLine,
-  knownOnLine,
   laboratoryLine,
   noteLines,
   sumUpCheck,
-  totalsLine,
+  remarksOnTotals,
   unfetchedLine,
-  warningsLine,
   withWarnings,
 } from '../summary.js';
 import type { CheckRecord } from '../../record.js';
@@ -40,6 +38,7 @@ import {
   notJudgedNote,
   resultWord,
   timeText,
+  totalsAfter,
   warned,
 } from '../table.js';
 import { titleOf, type Paper } from '../paper.js';
@@ -101,19 +100,17 @@ const results = {
 /** More kinds of results than this make a sentence that nobody reads. The table of totals has them all. */
 const MAX_RESULTS_IN_SENTENCE = 2;
 
-function summariseCheck(record: CheckRecord): Bilingual {
+/** One sentence. */
+export function countsLine(record: CheckRecord): Bilingual {
   const { documents } = record;
   const open = documents.filter(({ answer }) => !isCovered(answer)).length;
-  if (open === 0 || listCounts(countShownAnswers(documents)).length <= MAX_RESULTS_IN_SENTENCE)
-    return totalsLine(record);
+  const counts = countShownAnswers(documents);
+  if (open === 0 || listCounts(counts).length <= MAX_RESULTS_IN_SENTENCE)
+    return totalsAfter(documentCount(record), counts);
   const { en, ja } = documentCount(record);
-  return joinSentences(
-    bilingual(
-      `${en}: ${open} ${open === 1 ? 'needs' : 'need'} attention.`,
-      `${ja}のうち、確認できなかったものは ${open} 件です。`,
-    ),
-    warningsLine(record),
-    knownOnLine(record),
+  return bilingual(
+    `${en}: ${open} ${open === 1 ? 'needs' : 'need'} attention.`,
+    `${ja}のうち、確認できなかったものは ${open} 件です。`,
   );
 }
 
@@ -137,7 +134,7 @@ function namesLine(paper: Paper, word: Bilingual, documents: readonly DocumentRe
 }
 
 /** Names the documents with the gravest results, and those with warnings. */
-function attentionLines(record: Paper): readonly (Bilingual | null)[] {
+export function attentionLines(record: Paper): readonly Bilingual[] {
   const { documents } = record;
   const failures = listCounts(countAnswers(documents))
     .filter(([answer]) => !isCovered(answer))
@@ -150,12 +147,9 @@ function attentionLines(record: Paper): readonly (Bilingual | null)[] {
         documents.filter((one) => one.answer === answer),
       ),
     );
-  return [
-    ...failures,
-    namesLine(record, warned[1], withWarnings(record)),
-    contradictionLine(record),
-    unfetchedLine(record),
-  ];
+  return [...failures, namesLine(record, warned[1], withWarnings(record)), contradictionLine(record)].filter(
+    (line) => line !== null,
+  );
 }
 
 function chooseTitle(record: CheckRecord): keyof typeof results {
@@ -169,18 +163,18 @@ function chooseTitle(record: CheckRecord): keyof typeof results {
   return record.documents.every(({ isConfirmed }) => isConfirmed) ? 'yes' : 'vouched';
 }
 
-/** @param advice lines that say which file is wrong, and what to do */
-export function resultHeadline(record: Paper, advice: readonly Bilingual[] = []): Headline {
+export function resultHeadline(record: Paper): Headline {
   const condition = bilingual(
     'This holds if the fingerprint of the TAA, below, is the published one.',
     '下記の TAA の識別値が、公表されたものと一致することが前提です。',
   );
   const summary = joinSentences(
-    summariseCheck(record),
+    countsLine(record),
+    ...remarksOnTotals(record),
     record.geneses.some(({ pinned }) => !pinned) ? condition : null,
     laboratoryLine(record),
   );
-  const lines = [...attentionLines(record), ...advice, summary].filter((line) => line !== null);
+  const lines = [...attentionLines(record), unfetchedLine(record), summary].filter((line) => line !== null);
   return {
     ...results[chooseTitle(record)],
     lead: bilingual(lines.map(({ en }) => en).join('\n'), lines.map(({ ja }) => ja).join('\n')),
@@ -285,6 +279,8 @@ export interface ReportOptions {
   readonly version: string;
   /** How many documents the table lists, and how many files of each ZIP file. */
   readonly maxDocuments?: number;
+  /** How many documents the table leaves out at its beginning. */
+  readonly skippedDocuments?: number;
 }
 
 /** Whether the report would be green if it had only this document. */
@@ -312,21 +308,23 @@ function sortDocuments(paper: Paper, green: ReadonlySet<DocumentResult>): readon
 export function reportMarkup(
   paper: Paper,
   language: Language,
-  { version, maxDocuments = Infinity }: ReportOptions,
+  { version, maxDocuments = Infinity, skippedDocuments = 0 }: ReportOptions,
 ): readonly Tag[] {
   const { documents, checkedAt, details } = paper;
   const green = new Set(documents.filter((result) => isGreen(paper, result)));
   const sorted = sortDocuments(paper, green);
   // A page draws the report again before it prints, and then without a limit.
   const mayBeBrief = maxDocuments === Infinity && details === undefined;
-  const lines = sorted.slice(0, maxDocuments).map((result) => ({
+  const lines = sorted.slice(skippedDocuments, skippedDocuments + maxDocuments).map((result) => ({
     result,
     cells: documentCells(result, language, checkedAt, hasSeveralTaas(paper)),
     isBrief: mayBeBrief && green.has(result) && result.contents === undefined,
   }));
+  const first = skippedDocuments + 1;
+  const last = skippedDocuments + lines.length;
   const shortened = bilingual(
-    `The table shows ${lines.length} documents, first those that need attention. The printout and the CSV file have all.`,
-    `表には、確認が必要なものから順に ${lines.length} 件を表示しています。印刷と CSV には全件を出力します。`,
+    `The table shows documents ${first} to ${last} of ${documents.length}. Those that need attention come first. The printout and the CSV file have all.`,
+    `全 ${documents.length} 件のうち、${first}〜${last} 件目を表示しています（確認が必要なものが先）。印刷と CSV には全件を出力します。`,
   );
   const brief = lines.filter(({ isBrief }) => isBrief).map(({ result }) => result);
   const table = tag(

@@ -1,0 +1,76 @@
+/**
+ * The banner of the page for checking: an answer and one next step. Its title and its lead have at most three sentences together, because
+ * a visitor who reads nothing else must know what to do. Everything else is a detail, and stands below the banner.
+ */
+
+import { bilingual, type Bilingual } from '#evidence/messages/text.js';
+import type { Headline } from '../../documents/output/report/markup.js';
+import type { ServerWarning } from '../../fetching/faults.js';
+import type { Offer } from '../fetched-files.js';
+
+/** What the button below the banner does. */
+export type Action =
+  | { readonly is: 'cancel' | 'checkAgain' | 'clearPeriod' }
+  | { readonly is: 'remove'; readonly files: readonly string[] };
+
+export const actionWords: Readonly<Record<Action['is'], Bilingual>> = {
+  cancel: bilingual('Cancel', '中止'),
+  checkAgain: bilingual('Check again', 'もう一度検証'),
+  clearPeriod: bilingual('Show all dates', '期間の指定を解除'),
+  remove: bilingual('Remove', '外す'),
+};
+
+export interface Banner extends Headline {
+  readonly details?: readonly Bilingual[];
+  readonly action?: Action | undefined;
+}
+
+/** What the page can do for its visitor. */
+export interface Means {
+  /** Null if the page has nothing to fetch. */
+  readonly offer: Offer | null;
+  /** The words on the button that fetches. */
+  readonly fetchButton: Bilingual;
+  /** The page stands at the TAA's address, where newer evidence will appear. */
+  readonly isPublished: boolean;
+  readonly warnings: readonly ServerWarning[];
+  /** Whether the visitor has given a file of this name. A file inside a ZIP file cannot be removed. */
+  readonly isGiven: (name: string) => boolean;
+}
+
+/** One thing to do. */
+export interface Step {
+  /** One sentence, or two if `isWhole`. */
+  readonly text: Bilingual;
+  /** The text says itself what is wrong, and leaves no room for another sentence. */
+  readonly isWhole?: boolean;
+  readonly details?: readonly Bilingual[];
+  readonly action?: Action | undefined;
+}
+
+/**
+ * @param finding one sentence, which gives way to a step that says itself what is wrong
+ * @param steps the first is the next step, and the others become details
+ */
+export function bannerWith(
+  { tone, title }: Pick<Headline, 'tone' | 'title'>,
+  finding: Bilingual | null,
+  steps: readonly (Step | null)[],
+  details: readonly (Bilingual | null)[],
+): Banner {
+  const [step, ...later] = steps.filter((one) => one !== null);
+  const lines = [step?.isWhole === true ? null : finding, step?.text ?? null].filter((line) => line !== null);
+  const below = [
+    ...(step?.details ?? []),
+    step?.isWhole === true ? finding : null,
+    ...later.flatMap((one) => [one.text, ...(one.details ?? [])]),
+    ...details,
+  ];
+  return {
+    tone,
+    title,
+    lead: bilingual(lines.map(({ en }) => en).join('\n'), lines.map(({ ja }) => ja).join('\n')),
+    details: below.filter((line) => line !== null).filter(({ en }) => en !== ''),
+    action: step?.action,
+  };
+}

@@ -1,0 +1,29 @@
+// Draws the banner of the page for checking, the button that takes its step, and the details below both.
+
+import type { Section } from '#evidence/messages/text.js';
+import { actionWords, type Action, type Banner } from '../banner/banner.js';
+import { element, language, requireElement, show } from './drawing.js';
+
+const button = requireElement('#action');
+let shownAction: Action | undefined;
+
+export function drawBanner(
+  { tone, title, lead, details = [], action }: Banner,
+  sections: readonly Section[],
+): void {
+  show({ tone, title, lead, sections });
+  // The button stays the same element, so that a click is not lost when the progress is drawn.
+  shownAction = action;
+  button.hidden = action === undefined;
+  const label = action === undefined ? '' : actionWords[action.is][language()];
+  if (button.textContent !== label) button.textContent = label;
+  const list = requireElement('#remarks');
+  list.hidden = details.length === 0;
+  list.replaceChildren(...details.map((detail) => element('li', {}, detail[language()])));
+}
+
+export function whenActed(onAction: (action: Action) => void): void {
+  button.addEventListener('click', () => {
+    if (shownAction !== undefined) onAction(shownAction);
+  });
+}
