@@ -61,12 +61,12 @@ groups:
           runbook: docs/reference/findings.md#the-cluster
       # Prometheus keeps in ALERTS_FOR_STATE when the condition of each alert began, so each change is a new beginning. A rolling upgrade
       # makes fewer than ten. Waiting orders are no fault. A sound clock far from NICT has short holdovers, so the two alerts about those
-      # count only if their condition held for an hour of the three. TaaTsaWithoutCertificate begins anew with each TSA that reboots,
-      # and TaaPublicEvidenceStale with each missed scrape of the web server, although no fault recurs.
+      # count only if their condition held for an hour of the three. TaaTsaWithoutCertificate and TaaTsaClosed begin anew with each TSA
+      # that restarts, and TaaPublicEvidenceStale with each missed scrape of the web server, although no fault recurs.
       - alert: TaaFaultRecurs
         expr: >-
           label_replace(
-            1 + changes(ALERTS_FOR_STATE{alertname=~"Taa.+",alertname!~"TaaAgent.+|TaaFaultRecurs|TaaOrderWaits|TaaTsaWithoutCertificate|TaaPublicEvidenceStale"}[3h]) >= 10
+            1 + changes(ALERTS_FOR_STATE{alertname=~"Taa.+",alertname!~"TaaAgent.+|TaaFaultRecurs|TaaOrderWaits|TaaTsaWithoutCertificate|TaaTsaClosed|TaaPublicEvidenceStale"}[3h]) >= 10
             and last_over_time(ALERTS_FOR_STATE{alertname=~"Taa.+"}[30m])
             unless count_over_time(ALERTS_FOR_STATE{alertname=~"TaaClockInHoldover|TaaClockBeyondAlarmLimit"}[3h:1m]) < 60,
             "fault", "$1", "alertname", "(.+)")
@@ -245,6 +245,14 @@ groups:
         annotations:
           summary: 'TSAs of {{ $labels.job }} without a certificate in force, which may not issue: {{ $value }} ({{ $labels.state }}). Run taactl doctor.'
           runbook: docs/reference/findings.md#tsas
+      # Such a TSA passes its audits, so nothing else shows that it refuses its customers.
+      - alert: TaaTsaClosed
+        expr: job_state:taa_audit_devices:leader{state="closed"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'TSAs of {{ $labels.job }} that have a lease, but say that they refuse their customers: {{ $value }}. taactl client list names them, and says who must act.'
+          runbook: docs/reference/findings.md#other-codes-and-alerts
       # Other sites take the audits over, so TaaTsaWithoutCertificate stays silent about a firewall or a password at one site.
       - alert: TaaTokenAuditsFail
         expr: increase(taa_audit_by_token_total{outcome=~"TSA_.*"}[1h]) > 2.5 or increase(taa_audit_by_token_total{outcome=~"TSA_WRONG_SIGNER|TSA_REPLAYED"}[1h]) > 0

@@ -42,6 +42,7 @@ tests:
         }
       - { series: 'taa_audit_devices{job="taa",instance="tokyo",state="certified"}', values: '9x120' }
       - { series: 'taa_audit_devices{job="taa",instance="tokyo",state="expired"}', values: '0x120' }
+      - { series: 'taa_audit_devices{job="taa",instance="tokyo",state="closed"}', values: '0x120' }
       - { series: 'taa_audit_devices{job="taa",instance="tokyo",state="failed"}', values: '0x120' }
       - { series: 'taa_audit_devices{job="taa",instance="tokyo",state="stopped"}', values: '1x120' }
       - {
@@ -75,6 +76,7 @@ tests:
         }
       - { series: 'taa_audit_devices{job="taa",instance="osaka",state="certified"}', values: '9x120' }
       - { series: 'taa_audit_devices{job="taa",instance="osaka",state="expired"}', values: '0x120' }
+      - { series: 'taa_audit_devices{job="taa",instance="osaka",state="closed"}', values: '0x120' }
       - { series: 'taa_audit_devices{job="taa",instance="osaka",state="failed"}', values: '0x120' }
       - { series: 'taa_audit_devices{job="taa",instance="osaka",state="stopped"}', values: '1x120' }
       - {
@@ -108,6 +110,7 @@ tests:
         }
       - { series: 'taa_audit_devices{job="taa",instance="fukuoka",state="certified"}', values: '9x120' }
       - { series: 'taa_audit_devices{job="taa",instance="fukuoka",state="expired"}', values: '0x120' }
+      - { series: 'taa_audit_devices{job="taa",instance="fukuoka",state="closed"}', values: '0x120' }
       - { series: 'taa_audit_devices{job="taa",instance="fukuoka",state="failed"}', values: '0x120' }
       - { series: 'taa_audit_devices{job="taa",instance="fukuoka",state="stopped"}', values: '1x120' }
       - {
@@ -152,6 +155,7 @@ tests:
       - { alertname: TaaIndexIncomplete, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaWithoutCertificate, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaTsaClosed, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaAccessCertificateEnds, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaAccessCertificateExpired, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaFilesNotInUse, eval_time: 2h, exp_alerts: [] }
@@ -1064,6 +1068,22 @@ tests:
             exp_annotations:
               summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (failed). Run taactl doctor.'
               runbook: docs/reference/findings.md#tsas
+
+  - name: a gate that is closed for three minutes raises no alert, and one that stays closed does
+    interval: 1m
+    input_series:
+      - { series: 'taa_raft_role{job="taa",instance="tokyo",role="leader"}', values: '1x30' }
+      - { series: 'taa_audit_devices{job="taa",instance="tokyo",state="closed"}', values: '0 1x2 0x5 1x20' }
+    alert_rule_test:
+      - { alertname: TaaTsaClosed, eval_time: 3m, exp_alerts: [] }
+      - { alertname: TaaTsaClosed, eval_time: 13m, exp_alerts: [] }
+      - alertname: TaaTsaClosed
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: { job: taa, state: closed, severity: warning }
+            exp_annotations:
+              summary: 'TSAs of taa that have a lease, but say that they refuse their customers: 1. taactl client list names them, and says who must act.'
+              runbook: docs/reference/findings.md#other-codes-and-alerts
 
   - name: a renewal that takes half an hour raises no alert, and one that never takes over does
     interval: 1m

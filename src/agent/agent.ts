@@ -17,6 +17,7 @@ import { DAY_MS, NS_PER_MS, type MonoNs } from '#base/time/types.js';
 import { noteOutputs } from './closing.js';
 import { canStopTsa, type AgentConfig } from './config.js';
 import type { CertificateUser } from './core/certificates.js';
+import { closureToReport, healthStatus } from './core/health.js';
 import { closedBy, nextSnapshot, serviceStatus, statusAt, statusWords } from './core/status.js';
 import type { AgentStatus, SdkState, Snapshot, Statistics } from './core/status.js';
 import { chronyConfigurationOf, connectOptionsOf, readIdentity } from './identity.js';
@@ -379,7 +380,9 @@ export class Agent {
       identity: this.#identity,
     });
     this.#shared.publish(this.#snapshot);
-    this.#announce(serviceStatus(statusAt(this.#snapshot, clocks), this.#snapshot));
+    const status = serviceStatus(statusAt(this.#snapshot, clocks), this.#snapshot);
+    this.#announce(status);
+    this.client.reportClosure(closureToReport(healthStatus(status, this.#snapshot, clocks)));
     this.#tokens.published(this.#snapshot, reading);
   }
 

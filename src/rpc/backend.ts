@@ -197,6 +197,8 @@ export interface ClientView extends Partial<Retirement> {
   /** The audit policy in force for this device: the cluster's policy with the device's own overrides. */
   readonly policy: AuditPolicy;
   readonly connected: boolean;
+  /** The code with which the device tells any node that it is closed for a cause of its own. */
+  readonly closure?: string | undefined;
   readonly lastAudit: AuditSummary | null;
   readonly evidenceGap?: string | null;
   readonly lastResults?: LastResults;

@@ -48,6 +48,7 @@ import { waitForPermission } from './permission-wait.js';
 import { fetchReport, type Report } from './reports.js';
 import { SlewWatch } from './slew-watch.js';
 import { TICK_MS, everyTick } from './ticks.js';
+import { isClosureCode } from '#platform/wire/closures.js';
 import { parseHostPort } from '#platform/wire/host-port.js';
 import {
   checkEntries,
@@ -269,6 +270,18 @@ export class TsaClient {
    */
   reportWrongTokens(report: WrongTokens): void {
     this.#handle({ kind: 'wrongTokens', report: checkWrongTokens(report) });
+  }
+
+  /**
+   * Tells the TAA that this program refuses its customers although the interlock is open, so that the TAA's screens do not count the TSA as
+   * issuing. The client tells of a closed interlock by itself. The TAA hears only of a closure that lasts five seconds, and records none.
+   * @param code the cause, such as `TSA_DOWN`: up to 40 capitals, digits and underscores. Null once the program serves again
+   * @throws SdkError OPTIONS_INVALID
+   */
+  reportClosure(code: string | null): void {
+    if (code !== null && (typeof code !== 'string' || !isClosureCode(code)))
+      throw new SdkError('OPTIONS_INVALID', '`reportClosure` takes null, or a code such as TSA_DOWN');
+    this.#session.stateClosure(code);
   }
 
   /**

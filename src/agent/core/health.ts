@@ -66,6 +66,24 @@ export function healthStatus(status: AgentStatus, snapshot: Snapshot, now: HostC
   return status;
 }
 
+/**
+ * The causes that the agent adds to those of the SDK, which tells its node of its own. An agent that is ending has no fault, and a gate
+ * beyond its quota still issues at the rate of that quota.
+ */
+const reportedCodes: readonly Closed['code'][] = [
+  'TSA_DOWN',
+  'TSA_CLOCK_WRONG',
+  'NO_REGISTERED_SIGNER',
+  'TOKEN_NOT_STORED',
+  'TOKENS_NOT_RECORDED',
+  'TIME_UNKNOWN',
+  'LEAP_SECOND_IN_DOUBT',
+];
+
+/** The code that the TAA should see for this health; null if there is none. */
+export const closureToReport = (health: AgentStatus): string | null =>
+  !health.open && reportedCodes.includes(health.code) ? health.code : null;
+
 function gateFaultOf(tokens: TokenStatus | undefined, faults: readonly GateFault[]): Closed | null {
   const fault = tokens?.gateFault;
   return fault !== undefined && faults.includes(fault) ? closedBy(fault) : null;

@@ -245,5 +245,6 @@ const deviceConcern = (trouble: DeviceTrouble): Concern =>
         state: trouble.state,
         kinds: kindsOf(trouble.devices),
         isRemedyWaiting: trouble.isRemedyWaiting,
+        ...(trouble.closure !== undefined && { closure: trouble.closure }),
         ...named(trouble.devices),
       };

@@ -1,11 +1,7 @@
 /** A TSA as several pages, and `taactl client list`, show it. */
 
-import {
-  evidenceGapTexts,
-  type DeviceCondition,
-  type EvidenceGap,
-} from '../../state-machine/audits/conditions.js';
-import type { Device } from '../../operations/cluster-client/device-summary.js';
+import { evidenceGapTexts, type EvidenceGap } from '../../state-machine/audits/conditions.js';
+import type { Device, LiveCondition } from '../../operations/cluster-client/device-summary.js';
 import {
   alertStates,
   commandFor,
@@ -13,6 +9,7 @@ import {
   type DeviceKinds,
   type ToldState,
 } from '../../operations/cluster-client/device-troubles.js';
+import { closureAdvice } from './closures.js';
 import { length, signed } from './format.js';
 import { h, type Child, type Tag } from './html.js';
 import { bilingual, type Language } from './language.js';
@@ -28,7 +25,7 @@ export const deviceStates = [
   'withoutInterlock',
   'retired',
 ] as const;
-export type DeviceState = DeviceCondition | 'retired';
+export type DeviceState = LiveCondition | 'retired';
 
 export const shownState = ({ retired, state }: Device): DeviceState => (retired ? 'retired' : state);
 
@@ -39,6 +36,7 @@ export const deviceTones: Readonly<Record<DeviceState, Tone>> = {
   noToken: 'warn',
   uncertified: 'warn',
   held: 'warn',
+  closed: 'warn',
   silent: 'warn',
   expired: 'warn',
   stopped: 'warn',
@@ -57,6 +55,7 @@ export const deviceMessages = bilingual<Readonly<Record<DeviceState, string>>>({
     compromised: 'Key stolen',
     failed: 'Failed',
     held: 'Held',
+    closed: 'Closed',
     silent: 'Silent',
     expired: 'Lease ended',
     stopped: 'Stopped',
@@ -76,6 +75,7 @@ export const deviceMessages = bilingual<Readonly<Record<DeviceState, string>>>({
     compromised: '鍵の危殆化',
     failed: '不合格',
     held: '保留中',
+    closed: '受付停止',
     silent: '時刻監査途絶',
     expired: 'リース切れ',
     stopped: '停止中',
@@ -106,6 +106,7 @@ const advice = bilingual<Readonly<Record<ToldState, string>>>({
     uncertified:
       'The TSA has had no certificate for three intervals, so its clock is not vouched for. It needs a registered unit, and its history shows what its audits found.',
     held: 'The cluster was recovered, and stops given shortly before may be lost. The TAA checks this, and then releases the TSA.',
+    closed: 'The TSA has a lease, but says that it refuses its customers.',
     silent:
       'No audit has taken place for several intervals. Its owner checks that the TSA runs and can reach a node.',
     expired:
@@ -133,6 +134,7 @@ const advice = bilingual<Readonly<Record<ToldState, string>>>({
     uncertified:
       '監査間隔の 3 倍を過ぎても証明書が発行されておらず、時計は保証されていません。ユニットが登録されているかと、履歴にある時刻監査の結果を確認してください。',
     held: 'クラスタを復旧したため、直前の停止指示が失われている可能性があります。TAA が確認したうえで保留を解除します。',
+    closed: 'リースは有効ですが、利用者の要求を拒否していると TSA が報告しています。',
     silent:
       '監査間隔の数回分を過ぎても時刻監査が行われていません。TSA が稼働し、ノードに接続できるかを加入者が確認してください。',
     expired:
@@ -192,6 +194,7 @@ const stateSteps: Readonly<Record<ToldState, Steps>> = {
       command: 'taactl recovery release DEVICE --confirm CODE --reason TEXT',
     },
   ],
+  closed: [SHOW],
   silent: [HISTORY],
   expired: [HISTORY],
   stopped: [
@@ -240,6 +243,8 @@ export interface AdviceFor {
   readonly name: string;
   /** The order that ends the state awaits approval. */
   readonly isRemedyWaiting?: boolean;
+  /** The cause that closed TSAs name. */
+  readonly closure?: string | undefined;
   /** The advice stands below the output of `taactl client show`, and so need not send the reader there. */
   readonly isBelowClientShow?: boolean;
 }
@@ -270,6 +275,7 @@ export function deviceAdvice(
   return [
     advice[language][state],
     state === 'failed' && kinds.map((kind) => afterFailure[language][kind]),
+    reader.closure !== undefined && closureAdvice(reader.closure, language),
     stepsText(steps, language, reader),
   ];
 }

@@ -244,6 +244,11 @@ export class NodeCore {
     return this.#sessions.reach;
   }
 
+  /** What the TSAs that are connected here say about being closed. */
+  get closures(): Sessions['closures'] {
+    return this.#sessions.closures;
+  }
+
   /** The numbers of clients that are being admitted, are queued, or were told to come back later. */
   get arrivals(): AdmissionCounts {
     return this.#sessions.arrivals;

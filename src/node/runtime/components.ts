@@ -360,7 +360,7 @@ export function renderMetrics(
     space: disk.space,
     backups: backups.states,
     integrity: integrity.figures,
-    devices: countDevices(core.stateMachine, now, service.held, service.shutDownTimes),
+    devices: countDevices(core.stateMachine, now, service.held, service.shutDownTimes, service.closures),
     oldestWaitingNoticeNs: oldestWaitingAge(core.stateMachine, now),
     clock: {
       reading,

@@ -2,11 +2,16 @@
 
 import type { DeviceCondition, EvidenceGap } from '#state-machine/audits/conditions.js';
 
+/** `closed`: its lease runs, but it says that it refuses its customers. */
+export type LiveCondition = DeviceCondition | 'closed';
+
 export interface Device {
   readonly id: string;
   readonly name: string;
   readonly subscriber: string;
-  readonly state: DeviceCondition;
+  readonly state: LiveCondition;
+  /** The cause that it names for being closed, such as CHRONY_SLEW. Absent unless its state is `closed`. */
+  readonly closure?: string | undefined;
   /** False while no node that answers serves time. Every age is then null, and a state that rests on a recent audit is `outdated`. */
   readonly isTimeKnown: boolean;
   /** Its stop comes from an interruption of the service, which no release lifts. */
@@ -30,7 +35,7 @@ export interface Device {
     readonly at: string;
     readonly ageS: number | null;
   } | null;
-  /** Null unless it may issue. */
+  /** Null unless it may issue, or is only closed. */
   readonly leaseLeftS: number | null;
   /** The hashes in its token lists. Null if it never had a recording unit. */
   readonly recordedTokens: number | null;

@@ -1,7 +1,7 @@
 /** Which TSAs need a person, for `taactl` and the console. The browser loads this file too, so it imports only types. */
 
-import type { DeviceCondition, EvidenceGap } from '#state-machine/audits/conditions.js';
-import type { Device } from './device-summary.js';
+import type { EvidenceGap } from '#state-machine/audits/conditions.js';
+import type { Device, LiveCondition } from './device-summary.js';
 
 /** States in which a TSA cannot issue, or may not be able to, and somebody has to act. The worst first. */
 export const alertStates = [
@@ -12,6 +12,8 @@ export const alertStates = [
   'wrongSigner',
   /** Held after a recovery of the cluster. */
   'held',
+  /** Its lease runs, but it says that it refuses its customers. */
+  'closed',
   /** It has not been audited for several intervals. */
   'silent',
   /** It got no certificate in time, and nothing shows that it is away. */
@@ -28,7 +30,7 @@ export const alertStates = [
 ] as const;
 export type AlertState = (typeof alertStates)[number];
 
-export const isAlertState = (state: DeviceCondition): state is AlertState =>
+export const isAlertState = (state: LiveCondition): state is AlertState =>
   alertStates.some((troubled) => troubled === state);
 
 /** Whether the state says only that certificates are missing, as they are for every TSA in an outage of the TAA. */
@@ -44,7 +46,7 @@ export const kindsOf = (devices: readonly Device[]): DeviceKinds =>
   );
 
 /** In these states an interlock is closed for a reason of its own. */
-const closedStates: readonly DeviceCondition[] = [
+const closedStates: readonly LiveCondition[] = [
   'compromised',
   'failed',
   'held',
@@ -57,7 +59,7 @@ const closedStates: readonly DeviceCondition[] = [
 export const gapToTell = ({ evidenceGap, state, byToken }: Device): EvidenceGap | null =>
   !byToken && closedStates.includes(state) ? null : evidenceGap;
 
-const statesCausedBy: Readonly<Partial<Record<EvidenceGap, readonly DeviceCondition[]>>> = {
+const statesCausedBy: Readonly<Partial<Record<EvidenceGap, readonly LiveCondition[]>>> = {
   noUnit: ['uncertified'],
   noValidUnit: ['uncertified'],
   notRecording: ['expired'],
@@ -99,15 +101,25 @@ export function isRemedyWaiting(device: Device): boolean {
 }
 
 export type DeviceTrouble = { readonly devices: readonly Device[] } & (
-  | { readonly state: ToldState; readonly isRemedyWaiting: boolean }
+  | { readonly state: ToldState; readonly isRemedyWaiting: boolean; readonly closure?: string | undefined }
   | { readonly gap: EvidenceGap }
 );
+
+/** One for each cause, because the cause decides who must act. */
+const closedTroubles = (devices: readonly Device[]): readonly DeviceTrouble[] =>
+  [...new Set(devices.map(({ closure }) => closure))].map((closure) => ({
+    state: 'closed',
+    closure,
+    isRemedyWaiting: false,
+    devices: devices.filter((one) => one.closure === closure),
+  }));
 
 /** The worst first. */
 export const troublesOf = (all: readonly Device[]): readonly DeviceTrouble[] =>
   [
     ...toldStates.flatMap((state) => {
       const devices = all.filter((one) => stateToTell(one) === state);
+      if (state === 'closed') return closedTroubles(devices);
       return [
         { state, isRemedyWaiting: false, devices: devices.filter((one) => !isRemedyWaiting(one)) },
         { state, isRemedyWaiting: true, devices: devices.filter(isRemedyWaiting) },
@@ -132,7 +144,7 @@ export interface DeviceTally {
 export function tallyOf(all: readonly Device[]): DeviceTally {
   const devices = all.filter(({ retired }) => !retired);
   const byToken = devices.filter((device) => device.byToken).length;
-  const inState = (wanted: DeviceCondition): number => devices.filter(({ state }) => state === wanted).length;
+  const inState = (wanted: LiveCondition): number => devices.filter(({ state }) => state === wanted).length;
   return {
     interlocked: { all: devices.length - byToken - inState('audited'), issuing: inState('certified') },
     byToken: { all: byToken, passing: inState('withoutInterlock') },

@@ -31,7 +31,10 @@ function stateOf(condition: DeviceCondition, present: Present, isConnected: bool
 export function deviceOf(client: Client__Output, present: Present, isConnected = client.connected): Device {
   const { now, isTimeKnown } = present;
   const facts = conditionFactsIn(client);
-  const state = stateOf(conditionOf(facts, now, present.isCurrent), present, isConnected);
+  const byLog = stateOf(conditionOf(facts, now, present.isCurrent), present, isConnected);
+  // Every other state says already that the TSA does not issue, or that nobody knows.
+  const isClosed = byLog === 'certified' && client.closure !== '';
+  const state = isClosed ? 'closed' : byLog;
   const ageOf = (instant: bigint): number | null => (isTimeKnown ? seconds(now - instant) : null);
   const audited = facts.lastAuditAt;
   const sequence = Number(client.certifiedSequence);
@@ -43,6 +46,7 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
     name: nameOf(client),
     subscriber: client.subscriber,
     state,
+    ...(isClosed && { closure: client.closure }),
     isTimeKnown,
     isInterrupted: client.stoppedByInterruption,
     retired: client.retired,
@@ -53,7 +57,7 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
     byToken: client.tokenAudit != null,
     auditAgeS: audited === null ? null : ageOf(audited),
     certificate: sequence === 0 ? null : { sequence, at: formatUtc(at, builtinLeapTable), ageS: ageOf(at) },
-    leaseLeftS: state === 'certified' ? seconds(BigInt(client.leaseEndTaiNs) - now) : null,
+    leaseLeftS: byLog === 'certified' ? seconds(BigInt(client.leaseEndTaiNs) - now) : null,
     recordedTokens: client.tokenRate > 0 ? Number(client.recordedTokens) : null,
     // A real measurement never has zero width, so [0, 0] means that there is none.
     found: found.low === 0 && found.high === 0 ? null : found,

@@ -61,6 +61,8 @@ export type SessionRequest =
       readonly nonce: Uint8Array;
       readonly reach?: ReachReport | undefined;
       readonly shutsDown?: boolean | undefined;
+      /** The code of the cause for which the client is closed, if that cause is its own. */
+      readonly closure?: string | undefined;
     }
   | { readonly kind: 'auditRequest'; readonly request: number }
   | {

@@ -264,6 +264,7 @@ export function clientToProto(view: ClientView): Client {
     stopAcknowledged: device.stop?.acknowledgedLeaf !== null && device.stop !== null,
     lastSequence: device.lastSequence,
     connected,
+    closure: view.closure ?? '',
     keys: device.credentials.map(({ spki, suspended, compromised }) => ({
       spki,
       suspended,

@@ -11,6 +11,7 @@
  * - ./own-clock-check.ts: the TSA's clock between two audits
  * - ./site-comparison.ts: whether a second site agrees with the node's time
  * - ./device-reports.ts: what the TSA reports about its tokens and units
+ * - ./own-closure.ts: what the TSA tells its node about being closed
  * - ./tokens/token-log.ts: the record of each token
  * - ./stop-orders.ts: stop orders
  * - ./interlock.ts: whether the TSA may issue
@@ -42,6 +43,7 @@ import {
 } from './interlock.js';
 import { NodeLink, type LiveSession } from './link/node-link.js';
 import { OwnClockCheck } from './own-clock-check.js';
+import { OwnClosure } from './own-closure.js';
 import { PassEvidence } from './pass-evidence.js';
 import { SiteComparison, type SecondSite } from './site-comparison.js';
 import { SlowPath } from './link/slow-path.js';
@@ -94,6 +96,7 @@ export class ClientSession {
   readonly #ownClock: OwnClockCheck;
   readonly #reports: DeviceReports;
   readonly #sites: SiteComparison;
+  readonly #closure = new OwnClosure();
   readonly #slew: AssumedSlew;
   readonly #tokens: TokenLog;
   #isDraining = false;
@@ -168,6 +171,11 @@ export class ClientSession {
     return this.#ownClock.limit;
   }
 
+  /** Has no effects, so a listener may call it. The next tick takes it up. */
+  stateClosure(code: string | null): void {
+    this.#closure.stated = code;
+  }
+
   /**
    * Checks that a time-stamp may be issued now. The TSA's clock is checked again, because the token will
    * carry the clock's current time, and not that of the last tick.
@@ -239,7 +247,8 @@ export class ClientSession {
 
   /** No time query is sent during a measurement, because a correction would make the readings inconsistent. */
   #isTimeQueryDue(queries: TimeQueries, now: MonoNs): boolean {
-    return (queries.due(now) || this.#tokens.isComparisonDue(now)) && !this.#schedule.isMeasured;
+    const isWanted = queries.due(now) || this.#tokens.isComparisonDue(now) || this.#closure.hasNews;
+    return isWanted && !this.#schedule.isMeasured;
   }
 
   #dispatch(event: ClientEvent, now: MonoNs, own: OwnReading | null): void {
@@ -385,7 +394,8 @@ export class ClientSession {
       }
       const nonce = this.#ports.random(16);
       queries.asked(nonce, this.#ports.clocks().after);
-      this.#link.send({ kind: 'timeQuery', nonce });
+      const closure = this.#closure.tell();
+      this.#link.send({ kind: 'timeQuery', nonce, ...(closure !== undefined && { closure }) });
     }
     const time = this.#clock.proven(now);
     // Send no reports during a measurement, because signing them would delay the answer to a probe.
@@ -679,6 +689,7 @@ export class ClientSession {
 
   #notifyInterlockChange(clocks: LocalClocks): void {
     const status = this.#interlock.status(clocks);
+    this.#closure.update(status, clocks.after);
     const before = this.#lastStatus;
     this.#lastStatus = status;
     if (sameStatus(before, status)) return;

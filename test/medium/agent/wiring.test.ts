@@ -106,6 +106,21 @@ test.serial(
   },
 );
 
+test.serial(
+  'an agent tells its node that the TSA behind its gate is down, and says nothing of that as it ends',
+  async (t) => {
+    const gate = { listen: await freeAddress(), tsa: `http://${await freeAddress()}/tsa` };
+    const { cluster, mainThread } = await prepare(t, { gate });
+    const agent = mainThread();
+    await agent.startThreads();
+    const closure = () => cluster.heardOf('timeQuery').at(-1)?.closure;
+    await until('the closure', () => closure() === 'TSA_DOWN');
+    await agent.stop();
+    t.is(closure(), undefined);
+    t.throws(() => agent.client.reportClosure('the TSA is down'), { code: 'OPTIONS_INVALID' });
+  },
+);
+
 test.serial('both threads are told of a stop order at once, even if its reason is very long', async (t) => {
   const { cluster, mainThread, logged } = await prepare(t, { probe: { tsa: await startTsa(t) } });
   const messages = watchThreads(t);

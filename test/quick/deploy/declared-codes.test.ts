@@ -19,6 +19,7 @@ const NOT_CODES: Readonly<Record<string, RegExp>> = {
   'variables of the environment': /^(TAA_\w+|(WAYLAND_)?DISPLAY|JOURNAL_STREAM)$/,
   'placeholders and labels in printed text': /^(LEVER|DAYS|SHELL|CERTIFICATES|REPAIRED|DAMAGED)$/,
   'names of algorithms': /^(ECDH|HMAC|SHAKE128|NFK?C)$/,
+  'errors of Node': /^ERR_ACCESS_DENIED$/,
   'values of the enumerations in proto/': /^((CLOCK_STATE|LEAP_STATE|TIMESCALE|LANE)_\w+|UNSPECIFIED)$/,
   'words of HTTP, PDF, PKCS #11 and SignServer': /^(HEAD|CONNECT|SERVICE_UNKNOWN|EFF|CKR_\w+|NEGATIVE)$/,
   'words for npm packages':

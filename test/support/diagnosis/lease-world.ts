@@ -77,6 +77,7 @@ export class LeaseWorld {
     };
     return {
       shutDowns,
+      closures: new Map(),
       stateMachine,
       clusterTimeNow: 0n,
       ledger: { size: 1 },
@@ -128,7 +129,12 @@ export class WatchingNode {
       core: this.#world.core(this.shutDowns),
       findings: this.board,
       replication: { impairment: null },
-      links: { announceReach: () => undefined, peerReach: [] },
+      links: {
+        announceReach: () => undefined,
+        peerReach: [],
+        announceClosures: () => undefined,
+        peerClosures: new Map(),
+      },
     });
   }
 }

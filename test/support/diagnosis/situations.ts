@@ -47,7 +47,15 @@ const excusedTsas = {
   failing: { ...audited(9n, 0n), failed: true, lastVerdict: 'VERDICT_FAIL' },
   plainClock: audited(9n, 9n, 0n),
 } satisfies Record<string, Client>;
-const tsas = { served: audited(0n), ...lapsedTsas, ...excusedTsas };
+const drawnTsas = { served: audited(0n), ...lapsedTsas, ...excusedTsas };
+/** TSAs that say that they refuse their customers. */
+const closedTsas = {
+  slewed: { ...audited(0n), closure: 'CHRONY_SLEW' },
+  notRecorded: { ...audited(0n), closure: 'TOKENS_NOT_RECORDED' },
+  closedByOwnCode: { ...audited(0n), closure: 'HSM_LOCKED' },
+  closedAndStopped: { ...audited(0n), stopped: true, closure: 'TSA_DOWN' },
+} satisfies Record<string, Client>;
+const tsas = { ...drawnTsas, ...closedTsas };
 type Tsa = keyof typeof tsas;
 
 /** `hidden` runs, but does not answer the operator; `unasked` is not among the operator's endpoints. */
@@ -72,7 +80,7 @@ export function truthOf(seed: number): Truth {
   const share = prng.pick([0, 0, 0.3, 0.7, 1]);
   const fault = (): NodeState => (prng.chance(0.7) ? shared : prng.pick(faults));
   const order = prng.chance(0.1) ? prng.pick(['interruption', 'closing'] as const) : null;
-  const kinds = Object.keys(prng.pick([tsas, tsas, excusedTsas, lapsedTsas])) as Tsa[];
+  const kinds = Object.keys(prng.pick([drawnTsas, drawnTsas, excusedTsas, lapsedTsas])) as Tsa[];
   const tsa = (): Tsa =>
     order === 'interruption' ? 'stopped' : order === 'closing' ? 'retired' : prng.pick(kinds);
   return {
@@ -94,7 +102,7 @@ export const countOf = (truth: Truth, ...kinds: readonly string[]): number =>
 export const lapsedIn = (truth: Truth): number => countOf(truth, ...Object.keys(lapsedTsas));
 
 function serviceStatus(truth: Truth): GetStatusResponse {
-  const leased = countOf(truth, 'served');
+  const leased = countOf(truth, 'served', 'slewed', 'notRecorded', 'closedByOwnCode');
   const unleased = lapsedIn(truth) + countOf(truth, 'neverAudited', 'neverPassed', 'shutDown');
   const note = (subject: string, text: string) => ({ subject, message: `${subject}: ${text}`, facts: {} });
   const shutDown = truth.tsas.flatMap((kind, i) => (kind === 'shutDown' ? [`tsa-${i}`] : []));

@@ -173,7 +173,7 @@ export const snapshot: MetricsSnapshot = {
   waitingOrders: 2,
   tsaCertificates: [{ file: '/etc/taad/example-tsa.p12', notAfter: 1_900_000_000 }],
   devices: {
-    states: { certified: 2, expired: 1, failed: 0, stopped: 0, new: 0 },
+    states: { certified: 2, closed: 0, expired: 1, failed: 0, stopped: 0, new: 0 },
     shutDown: 1,
     recordedTokens: { 'd-1': 512 },
     oldestCertificate: 61_000_000_000n,

@@ -340,6 +340,7 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
     ['subscriber', client.subscriber],
     ['identity', client.identity],
     ['state', stateOf(client)],
+    ...(client.closure === '' ? [] : [['closed by', client.closure] as const]),
     ...(client.serviceEndTaiNs === '0'
       ? []
       : [['service ends', utc(taiNs(BigInt(client.serviceEndTaiNs)))] as const]),

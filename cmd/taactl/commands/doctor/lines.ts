@@ -71,6 +71,7 @@ export function troubleLine(
           deviceAdvice(trouble.state, kindsOf(trouble.devices), language, {
             ...reader,
             isRemedyWaiting: trouble.isRemedyWaiting,
+            closure: trouble.closure,
           }),
         ];
   return paragraph(messages[language].trouble(title, someNames(names, language)), ...linesOf(advice));

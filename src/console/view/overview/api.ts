@@ -47,6 +47,8 @@ export type Concern =
       readonly state: ToldState;
       readonly kinds: DeviceKinds;
       readonly isRemedyWaiting: boolean;
+      /** The cause that closed TSAs name. */
+      readonly closure?: string | undefined;
     } & NamedDevices)
   | ({ readonly kind: 'evidenceGap'; readonly gap: EvidenceGap } & NamedDevices)
   | { readonly kind: 'interrupted'; readonly reason: string }

@@ -255,10 +255,10 @@ function concernText(
         recordedTime(concern.last, concern.isStanding, language),
       );
     case 'devices': {
-      const { state, count, kinds, isRemedyWaiting } = concern;
+      const { state, count, kinds, isRemedyWaiting, closure } = concern;
       return [
         [say.devices[state](count), deviceLinks(concern, language, { state: listedAs(state) })],
-        deviceAdvice(state, kinds, language, { ...about(concern.first), isRemedyWaiting }),
+        deviceAdvice(state, kinds, language, { ...about(concern.first), isRemedyWaiting, closure }),
       ];
     }
     case 'evidenceGap':

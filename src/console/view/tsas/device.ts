@@ -140,7 +140,12 @@ export function deviceStatus(
   const evidenceGap = gapToTell(details);
   const say = messages[language];
   const certified = details.certificate === null ? (latest?.certified ?? null) : null;
-  const reader = { isOfSubscriber, name: details.name, isRemedyWaiting: isRemedyWaiting(details) };
+  const reader = {
+    isOfSubscriber,
+    name: details.name,
+    isRemedyWaiting: isRemedyWaiting(details),
+    closure: details.closure,
+  };
   return [
     alert !== null &&
       alert !== 'stopped' &&

@@ -20,6 +20,7 @@ import {
 } from '#base/time/types.js';
 import { equalBytes } from '#base/bytes.js';
 import { isStopSigned } from '#evidence/device-statements.js';
+import { isClosureCode } from '#platform/wire/closures.js';
 import type {
   MembersMessage,
   ReachReport,
@@ -121,6 +122,7 @@ export class AuditSession {
   #follows = false;
   #waitingSince: MonoNs | null = null;
   #reach: ReachReport = { reached: [], failed: [] };
+  #closure: string | null = null;
   /** Null before Welcome, and for a client that wants no updates about the cluster's members. */
   #updates: ClusterUpdates | null = null;
   /**
@@ -166,6 +168,11 @@ export class AuditSession {
     return this.#reach;
   }
 
+  /** The cause for which the client last said that it is closed; null if it said nothing of that. */
+  get closure(): string | null {
+    return this.#closure;
+  }
+
   receive(message: SessionRequest): void {
     if (this.#closed) return;
     // The message may answer a probe, so its time of arrival (T4) is read first. Any delay would widen the measured interval.
@@ -188,6 +195,7 @@ export class AuditSession {
       case 'timeQuery':
         this.#answerTime(message.nonce, reading as ClockReading);
         if (message.reach !== undefined) this.#reachReported(message.reach);
+        this.#closure = codeOf(message.closure);
         // No event reports that a peer has announced another address, or that a proof is ready.
         this.#sendUpdates();
         break;
@@ -566,6 +574,12 @@ export class AuditSession {
 }
 
 const refusal = (reason: string, detail: string): Refusal => ({ reason, detail });
+
+/** A client that gives a sentence in place of a code is closed all the same, but its text goes no further. */
+function codeOf(closure: string | undefined): string | null {
+  if (closure === undefined) return null;
+  return isClosureCode(closure) ? closure : 'OTHER';
+}
 
 const SUSPENDED = refusal('CREDENTIAL_SUSPENDED', 'the key was suspended');
 const REMOVED = refusal('CLIENT_NOT_REGISTERED', 'the device was deregistered');

@@ -108,6 +108,14 @@ export class Sessions {
     return tallyReports(this.#node.options.node, [...reports.values()]);
   }
 
+  /** For each device that is connected here, why it is closed; null if one of its sessions is not. */
+  get closures(): ReadonlyMap<string, string | null> {
+    const closures = new Map<string, string | null>();
+    for (const { live, device, closure } of this.#open.keys())
+      if (live && closures.get(device) !== null) closures.set(device, closure);
+    return closures;
+  }
+
   isConnected(device: string): boolean {
     for (const session of this.#open.keys()) if (session.live && session.device === device) return true;
     return false;

@@ -87,7 +87,7 @@ export interface NodeBackendOptions {
   readonly serving: Pick<ReplicationMonitor, 'impairment'>;
   readonly integrity: Pick<IntegrityMonitor, 'impairment' | 'suspect' | 'mayHaveLost'>;
   readonly progress: Pick<ProgressMonitor, 'impairments' | 'warnings' | 'contributionOf'>;
-  readonly service: Pick<ServiceMonitor, 'figures' | 'shutDowns' | 'unreachable' | 'held'>;
+  readonly service: Pick<ServiceMonitor, 'figures' | 'shutDowns' | 'unreachable' | 'held' | 'closures'>;
   readonly rebuildSpace: { readonly warnings: readonly NodeWarning[] };
   readonly history: HistoryBackend & { readonly warnings?: readonly NodeWarning[] };
   readonly ntp: Pick<NtpService, 'issueKey' | 'warnings'> | null;
@@ -318,6 +318,7 @@ export class NodeBackendAdapter {
       clients: (id) => {
         const retirementOf = retirementsIn(core.stateMachine.interruptions());
         const ending = new Set(core.stateMachine.waitingOrders().map(({ endsDevice }) => endsDevice));
+        const { closures } = this.#options.service;
         return core.stateMachine
           .devices()
           .filter((device) => id === null || device.id === id)
@@ -325,6 +326,7 @@ export class NodeBackendAdapter {
             device,
             policy: core.stateMachine.policyFor(device),
             connected: core.isConnected(device.id),
+            closure: closures.get(device.id),
             lastAudit: core.stateMachine.audit(device.id, device.lastSequence) ?? null,
             evidenceGap: core.stateMachine.evidenceGap(device.id),
             lastResults: this.#options.service.held.resultsOf(device),

@@ -1,6 +1,7 @@
-/** Counts the TSAs by state for the metrics: how many may issue according to the log, and why the others may not. */
+/** Counts the TSAs by state for the metrics: how many may issue, and why the others may not. */
 
 import { DAY } from '#base/time/types.js';
+import type { Closures } from '#platform/wire/closures.js';
 import type { StateMachine } from '#state-machine/api.js';
 import type { DeviceCondition } from '#state-machine/audits/conditions.js';
 import {
@@ -12,7 +13,7 @@ import {
 import type { HeldLeases } from '../../core/health/held-leases.js';
 
 /** The values of the metric's label. Each stands for several conditions. */
-export const deviceStates = ['certified', 'expired', 'failed', 'stopped', 'new'] as const;
+export const deviceStates = ['certified', 'closed', 'expired', 'failed', 'stopped', 'new'] as const;
 type DeviceState = (typeof deviceStates)[number];
 
 /** Long enough for a weekend. A TSA that stays away for longer may have been forgotten, and counts like any other. */
@@ -34,23 +35,27 @@ type DeviceAudits = Pick<StateMachine, 'devices' | 'audit' | 'policyFor'>;
  * @param now TAI, ns
  * @param held without it, every certificate in the log counts
  * @param shutDownTimes when the owners shut their devices down, by id. TAI, ns
+ * @param closures the devices that say that they are closed
  */
 export function countDevices(
   stateMachine: DeviceAudits,
   now: bigint,
   held?: Pick<HeldLeases, 'resultsOf'>,
   shutDownTimes: ReadonlyMap<string, bigint | null> = new Map(),
+  closures: Closures = new Map(),
 ): DeviceCounts {
-  const states = { certified: 0, expired: 0, failed: 0, stopped: 0, new: 0 };
+  const states = { certified: 0, closed: 0, expired: 0, failed: 0, stopped: 0, new: 0 };
   let shutDown = 0;
   let oldestCertificate: bigint | null = null;
   const recordedTokens: Record<string, number> = {};
   for (const device of stateMachine.devices()) {
     if (device.tokenLog !== undefined) recordedTokens[device.id] = device.tokenLog.count;
     const facts = conditionFactsOf(stateMachine, device, held?.resultsOf(device));
-    const state = isCertified(facts, now) ? 'certified' : labelOf(conditionOf(facts, now));
+    const condition = conditionOf(facts, now);
+    const state = isCertified(facts, now) ? 'certified' : labelOf(condition);
     const age = now - (facts.certified?.at ?? now);
-    states[state]++;
+    const isClosed = condition === 'certified' && closures.has(device.id);
+    states[isClosed ? 'closed' : state]++;
     if (state === 'expired' && isExcused(facts, shutDownTimes.get(device.id) ?? null, now)) shutDown++;
     if (state === 'certified' && (oldestCertificate === null || age > oldestCertificate))
       oldestCertificate = age;

@@ -256,7 +256,7 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     ['outcome'],
   ],
   taa_audit_devices: [
-    'TSAs by state: certified (a current certificate), expired, failed (a wrong clock or signer), stopped, or new (never audited).',
+    'TSAs by state: certified (a current certificate), closed (it has a lease, but says that it refuses its customers), expired, failed (a wrong clock or signer), stopped, or new (never audited).',
     ({ devices }) => Object.entries(devices.states).map(([state, count]) => [{ state }, count] as const),
     ['state'],
   ],

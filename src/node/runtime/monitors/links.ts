@@ -20,6 +20,7 @@ import {
   type LinkReport,
   type Reception,
 } from '#platform/wire/peers/link-report.js';
+import type { Closures } from '#platform/wire/closures.js';
 import type { ReachTally } from '#platform/wire/peers/reach-tally.js';
 import type { LinkFault, NodeWarning } from '#platform/wire/facts/findings.js';
 
@@ -81,6 +82,7 @@ export class LinkMonitor {
   #contribution: Contribution = 'nothing';
   #obstacle: ClockObstacle | null = null;
   #reach: ReachTally | null = null;
+  #closures: Closures = new Map();
 
   constructor(options: LinkMonitorOptions) {
     this.#options = options;
@@ -126,9 +128,19 @@ export class LinkMonitor {
     this.#reach = reach;
   }
 
+  /** Sets which TSAs of this node's sessions are reported as closed, from the next report on. */
+  announceClosures(closures: Closures): void {
+    this.#closures = closures;
+  }
+
   /** What the peers have reported of their sessions lately. */
   get peerReach(): readonly ReachTally[] {
     return [...this.#peers.values()].flatMap(({ report }) => report?.reach ?? []);
+  }
+
+  /** The TSAs that the peers have lately reported as closed. */
+  get peerClosures(): Closures {
+    return new Map([...this.#peers.values()].flatMap(({ report }) => [...(report?.closures ?? [])]));
   }
 
   /** What a peer has reported of itself lately; null if nothing. */
@@ -269,6 +281,7 @@ export class LinkMonitor {
       contribution: this.#contribution,
       ...(this.#obstacle && { obstacle: this.#obstacle }),
       reach: this.#reach,
+      closures: this.#closures,
     });
     for (const name of this.#peers.keys()) this.#options.send(name, 'control', 'linkReport', report);
   }

@@ -1,7 +1,7 @@
 /**
- * Raises SERVICE_LOST for the operator when the TSAs have lost their leases, and counts which sites the TSAs can reach. Every part of a
- * node may work while a firewall keeps all TSAs away, so this monitor judges the result. It never makes the node unready, because a load
- * balancer would then keep the TSAs away, and they could never be served again.
+ * Raises SERVICE_LOST for the operator when the TSAs have lost their leases, counts which sites the TSAs can reach, and knows which TSAs
+ * say that they are closed. Every part of a node may work while a firewall keeps all TSAs away, so this monitor judges the result. It never
+ * makes the node unready, because a load balancer would then keep the TSAs away, and they could never be served again.
  */
 
 import { calledOff } from '../../core/health/check-alarm.js';
@@ -10,6 +10,7 @@ import { lastLeases, type DeviceLease } from './last-leases.js';
 import type { NodeCore } from '../../core/node.js';
 import { max } from '#base/time/arithmetic.js';
 import { clockReason, durNs, NS_PER_S, type MonoNs } from '#base/time/types.js';
+import type { Closures } from '#platform/wire/closures.js';
 import { countsFor, isUnreachable, sumTallies, type ReachCounts } from '#platform/wire/peers/reach-tally.js';
 import { parseIdentity } from '#evidence/identity.js';
 import {
@@ -45,7 +46,7 @@ export interface ServiceMonitorOptions {
   readonly core: NodeCore;
   readonly findings: Pick<FindingBoard, 'notify' | 'active' | 'onDismissed'>;
   readonly replication: Pick<ReplicationMonitor, 'impairment'>;
-  readonly links: Pick<LinkMonitor, 'announceReach' | 'peerReach'>;
+  readonly links: Pick<LinkMonitor, 'announceReach' | 'peerReach' | 'announceClosures' | 'peerClosures'>;
 }
 
 export class ServiceMonitor {
@@ -98,6 +99,12 @@ export class ServiceMonitor {
     return this.#shutDowns.times;
   }
 
+  /** The TSAs that say so to any node. A session of this node is newer than a peer's report. No loss of service is judged by them. */
+  get closures(): Closures {
+    const { core, links } = this.#options;
+    return onlyClosed(new Map([...links.peerClosures, ...core.closures]));
+  }
+
   /** The members that most connected TSAs have tried in vain. */
   get unreachable(): readonly string[] {
     const { connected, reach } = this.#reach();
@@ -142,6 +149,7 @@ export class ServiceMonitor {
     const { core, links, replication } = this.#options;
     this.#cancel = core.options.environment.timers.after(CHECK_INTERVAL, () => this.#check());
     links.announceReach(core.reach);
+    links.announceClosures(onlyClosed(core.closures));
     this.held.sample();
     const now = this.#now();
     // A node that is cut off sees every lease end, although the other nodes may renew them.
@@ -188,6 +196,12 @@ export class ServiceMonitor {
       data: [String(this.#now())],
     });
   }
+}
+
+function onlyClosed(connected: ReadonlyMap<string, string | null>): Closures {
+  const closures = new Map<string, string>();
+  for (const [device, code] of connected) if (code !== null) closures.set(device, code);
+  return closures;
 }
 
 const BEHIND: readonly string[] = [

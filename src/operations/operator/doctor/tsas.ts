@@ -106,7 +106,9 @@ function leaseOf(device: Device): LastLease {
 export function lapseFindings(devices: readonly Device[], best: Status): readonly DoctorFinding[] {
   const { othersEndedBefore } = shutDownsIn(best);
   const { interlocked, isCountable } = tallyOf(devices);
-  if (!isCountable || interlocked.issuing > 0 || othersEndedBefore) return [];
+  // A closed TSA does not issue, but its lease shows that the TAA serves.
+  const hasLease = interlocked.issuing > 0 || devices.some(({ state }) => state === 'closed');
+  if (!isCountable || hasLease || othersEndedBefore) return [];
   const isDismissed = best.notes.some(({ subject }) => subject === 'SERVICE_LOSS_DISMISSED');
   // Only the nodes know which TSAs a dismissal covers. Their own report decides then.
   const mayBeExcused = (one: Device): boolean => isDismissed && (one.state === 'silent' || isTurnedDown(one));

@@ -53,6 +53,7 @@ export const { toProto: requestToProto, fromProto: requestFromProto } = field.on
       nonce,
       reach: field.later(field.message<ReachReport>({ reached: nodes, failed: nodes })),
       shutsDown: field.laterScalar(field.flag, false),
+      closure: field.laterScalar(field.text(40), ''),
     },
     auditRequest: { request: number },
     probeReply: {

@@ -1,5 +1,6 @@
 /** The report in which a node tells its peers what it receives from each member (docs/internals/node-formats.md, Link reports). */
 
+import { isClosureCode, type Closures } from '../closures.js';
 import type { ReachTally } from './reach-tally.js';
 
 /** `all` also stands for a connected peer whose large messages were not tried. */
@@ -27,15 +28,19 @@ export interface LinkReport {
   readonly obstacle?: ClockObstacle;
   /** Of the sender's sessions; null if it has none, or its program does not say. */
   readonly reach: ReachTally | null;
+  /** Of the sender's sessions; absent if none is closed, or its program does not say. */
+  readonly closures?: Closures;
 }
 
 const linePattern = /^([a-z0-9-]{1,63}) (all|small|none)$/;
 const connectedPattern = /^tsas: (\d{1,6})$/;
 const reachPattern = /^reach: ([a-z0-9-]{1,63}) (\d{1,6}) (\d{1,6})$/;
-/** Far more than the members of any cluster need. */
-const MAX_BYTES = 4_000;
+const closedPattern = /^closed: (\S+) (.+)$/;
+/** Has room for the ids of 50,000 closed TSAs. */
+const MAX_BYTES = 1_000_000;
 
-export function encodeLinkReport({ receptions, contribution, obstacle, reach }: LinkReport): Uint8Array {
+export function encodeLinkReport(report: LinkReport): Uint8Array {
+  const { receptions, contribution, obstacle, reach, closures = [] } = report;
   const lines = [...receptions].map(([node, reception]) => `${node} ${reception}\n`);
   if (contribution !== null) lines.push(`contributes: ${contribution}\n`);
   if (obstacle !== undefined) lines.push(`restart lacks: ${obstacle}\n`);
@@ -44,6 +49,9 @@ export function encodeLinkReport({ receptions, contribution, obstacle, reach }: 
     for (const [node, { reached, failed }] of reach.nodes)
       lines.push(`reach: ${node} ${reached} ${failed}\n`);
   }
+  // These lines come last, because a node of an earlier release reads only the first 4,000 bytes.
+  for (const [code, closed] of Map.groupBy(closures, ([, code]) => code))
+    lines.push(`closed: ${code} ${closed.map(([device]) => device).join(' ')}\n`);
   return Buffer.from(lines.join(''), 'latin1');
 }
 
@@ -57,7 +65,23 @@ export function decodeLinkReport(bytes: Uint8Array): LinkReport {
   }
   const contribution = contributions.find((level) => lines.includes(`contributes: ${level}`)) ?? null;
   const obstacle = clockObstacles.find((what) => lines.includes(`restart lacks: ${what}`));
-  return { receptions, contribution, ...(obstacle && { obstacle }), reach: reachIn(lines) };
+  const closures = closuresIn(lines);
+  return {
+    receptions,
+    contribution,
+    ...(obstacle && { obstacle }),
+    reach: reachIn(lines),
+    ...(closures.size > 0 && { closures }),
+  };
+}
+
+function closuresIn(lines: readonly string[]): Closures {
+  const closures = new Map<string, string>();
+  for (const line of lines) {
+    const [, code = '', devices = ''] = closedPattern.exec(line) ?? [];
+    if (isClosureCode(code)) for (const device of devices.split(' ')) closures.set(device, code);
+  }
+  return closures;
 }
 
 function reachIn(lines: readonly string[]): ReachTally | null {

@@ -12,7 +12,7 @@ const read = (path: string): string => readFileSync(join(findPackageRoot(), path
 const alerts = readAlerts(NODE_RULES);
 const declarations = Object.values(catalogue);
 
-/** The first three watch faults of every kind. The others watch what doctor does not check. */
+/** The first three watch faults of every kind. The others watch what no finding declares. */
 const GENERAL = [
   'TaaFaultRecurs',
   'TaaFindingStands',
@@ -20,6 +20,7 @@ const GENERAL = [
   'TaaNotWatched',
   'TaaOrderWaits',
   'TaaPublicEvidenceStale',
+  'TaaTsaClosed',
 ];
 
 test('every alert belongs to a declared finding, and every declared alert exists', (t) => {

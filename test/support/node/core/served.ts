@@ -50,6 +50,7 @@ export function doorsOf(
       figures: { expected: 0, leased: 0, connected: 0, reach: [] },
       shutDowns: { tsas: [], othersEndedBefore: false },
       unreachable: [],
+      closures: new Map(),
       held: new HeldLeases(core as NodeCore),
     },
     rebuildSpace: { warnings: [] },

@@ -35,6 +35,8 @@ export class MonitoredCluster {
   readonly udp: SimulatedNetwork;
   /** The sites whose TSA its owner has switched off. */
   readonly switchedOff = new Set<Site>();
+  /** What the TSA of each site says about being closed. */
+  readonly closures = new Map<Site, string>();
   /** When the TSA of each site last got a certificate. Unit: s. */
   readonly certifiedAt = new Map<Site, number>();
   readonly #scheduler = new Scheduler();
@@ -191,7 +193,8 @@ export class MonitoredCluster {
       for (const { node, isClientPortClosed } of this.sites)
         reach.tried(node.id, node.life.alive && !isClientPortClosed);
       const nodes = this.sites.map(({ node }) => node.id);
-      return { kind: 'timeQuery', nonce: new Uint8Array(16), reach: reach.report(nodes) };
+      const closure = this.closures.get(site);
+      return { kind: 'timeQuery', nonce: new Uint8Array(16), reach: reach.report(nodes), closure };
     };
     let dialledAt = 0;
     return {

@@ -72,6 +72,10 @@ export class Site {
     return this.#service.shutDowns;
   }
 
+  get closures(): ServiceMonitor['closures'] {
+    return this.#service.closures;
+  }
+
   get shutDownTimes(): ServiceMonitor['shutDownTimes'] {
     return this.#service.shutDownTimes;
   }

@@ -249,3 +249,37 @@ test('TSAs that people have stopped are not expected to have a lease', (t) => {
   t.like(leader.service, { expected: 0, leased: 0 });
   t.deepEqual(reporting(), NONE);
 });
+
+test('every node knows of a closed TSA until that TSA opens or its session ends, and no lease or finding changes', (t) => {
+  const { cluster, leader, one } = served();
+  const known = () => cluster.sites.map((site) => [...site.closures]);
+  const everywhere = (code: string) => cluster.sites.map(() => [[registrationOf(one.node.id).device, code]]);
+  const nowhere = [[], [], []];
+  cluster.closures.set(one, 'CHRONY_SLEW');
+  cluster.run(LEASE_S + 40);
+  t.deepEqual(known(), everywhere('CHRONY_SLEW'));
+  t.like(leader.service, { expected: 3, leased: 3 });
+  t.deepEqual(cluster.findings, []);
+
+  cluster.closures.delete(one);
+  cluster.run(11);
+  t.deepEqual(known(), nowhere);
+
+  cluster.closures.set(one, 'down\nreach: n1 0 99');
+  cluster.run(11);
+  t.deepEqual(known(), everywhere('OTHER'), 'a text that is no code goes no further');
+
+  cluster.switchedOff.add(one);
+  cluster.run(30);
+  t.deepEqual(known(), nowhere);
+});
+
+test('the closed TSAs of a node that is cut off are forgotten by its peers', (t) => {
+  const { cluster, leader, one } = served();
+  cluster.closures.set(one, 'TSA_DOWN');
+  cluster.run(11);
+  t.is(leader.closures.size, 1);
+  one.cutTowards.add(leader.node.id);
+  cluster.run(11);
+  t.is(leader.closures.size, 0);
+});

@@ -19,7 +19,7 @@ test('TSAs are counted by whether they may issue', (t) => {
   ) as [string, string, string, string];
   cluster.device('never');
   t.deepEqual(countDevices(cluster.stateMachine, cluster.now), {
-    states: { certified: 0, expired: 0, failed: 0, stopped: 0, new: 5 },
+    states: { certified: 0, closed: 0, expired: 0, failed: 0, stopped: 0, new: 5 },
     shutDown: 0,
     recordedTokens: {},
     oldestCertificate: null,
@@ -37,13 +37,13 @@ test('TSAs are counted by whether they may issue', (t) => {
 
   const { lease } = cluster.audit(right, 1).policy;
   t.deepEqual(countDevices(cluster.stateMachine, cluster.now + 61n * S), {
-    states: { certified: 1, expired: 0, failed: 1, stopped: 2, new: 1 },
+    states: { certified: 1, closed: 0, expired: 0, failed: 1, stopped: 2, new: 1 },
     shutDown: 0,
     recordedTokens: {},
     oldestCertificate: 61n * S,
   });
   t.deepEqual(countDevices(cluster.stateMachine, cluster.now + lease + 1n), {
-    states: { certified: 0, expired: 1, failed: 1, stopped: 2, new: 1 },
+    states: { certified: 0, closed: 0, expired: 1, failed: 1, stopped: 2, new: 1 },
     shutDown: 0,
     recordedTokens: {},
     oldestCertificate: null,
@@ -79,4 +79,18 @@ test('recorded tokens are counted for each TSA that has had a recording unit', (
   tsa.cluster.device('other');
   tsa.list({ hashes: FULL_LIST });
   t.deepEqual(countDevices(tsa.cluster.stateMachine, tsa.cluster.now).recordedTokens, { [tsa.id]: 256 });
+});
+
+test('a TSA that says that it is closed counts as closed only while it would count as certified', (t) => {
+  const cluster = new Cluster();
+  const [closed, wrong] = ['closed', 'wrong', 'open'].map((name) => {
+    const device = cluster.device(name);
+    audited(cluster, name, device, 1, name === 'wrong' ? 700n * MS : 0n);
+    return device;
+  }) as [string, string];
+  const closures = new Map([closed, wrong].map((device) => [device, 'CHRONY_SLEW']));
+  const statesAt = (now: bigint) =>
+    countDevices(cluster.stateMachine, now, undefined, undefined, closures).states;
+  t.like(statesAt(cluster.now), { certified: 1, closed: 1, failed: 1 });
+  t.like(statesAt(cluster.now + 3_600n * S), { closed: 0, expired: 2, failed: 1 });
 });

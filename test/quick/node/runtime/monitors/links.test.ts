@@ -2,6 +2,7 @@
 
 import test, { type ExecutionContext } from 'ava';
 import { LinkMonitor } from '#node/runtime/monitors/links.js';
+import { decodeLinkReport, encodeLinkReport } from '#platform/wire/peers/link-report.js';
 import type { PeerMessageKind, PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { criticalSites } from '#evidence/members/membership.js';
 
@@ -181,4 +182,25 @@ test('the links of a member whose name two processes use are blamed on that, and
   check(1);
   t.regex(problems()[0] ?? '', /passes nothing/);
   t.deepEqual(logged, ['a alarm NAME_SHARED', 'a info NAME_SHARED']);
+});
+
+test('a link report carries the closures of 10,000 TSAs, and its first 4,000 bytes still have all other lines', (t) => {
+  const closures = new Map(
+    Array.from({ length: 10_000 }, (_, i) => [
+      `d-${i.toString(16).padStart(16, '0')}`,
+      i % 3 === 0 ? 'TSA_DOWN' : 'CHRONY_SLEW',
+    ]),
+  );
+  const links = {
+    receptions: new Map([['b', 'all']] as const),
+    contribution: 'all',
+    reach: { connected: 10_000, nodes: new Map([['a', { reached: 10_000, failed: 0 }]]) },
+  } as const;
+  const bytes = encodeLinkReport({ ...links, closures });
+  const decoded = decodeLinkReport(bytes);
+  t.is(decoded.closures?.size, closures.size);
+  t.true(closures.entries().every(([device, code]) => decoded.closures?.get(device) === code));
+  const { receptions, contribution, reach } = decodeLinkReport(bytes.subarray(0, 4_000));
+  t.deepEqual({ receptions, contribution, reach }, links);
+  t.is(decodeLinkReport(Buffer.from('closed: <b>down</b> d-1\n')).closures, undefined);
 });

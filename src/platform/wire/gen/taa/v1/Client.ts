@@ -174,6 +174,11 @@ export interface Client {
    * Its stop comes from an interruption of the service. The stop ends with the interruption, and releaseClient is refused.
    */
   'stoppedByInterruption'?: (boolean);
+  /**
+   * The code with which it tells a node that it refuses its customers for a cause of its own, such as CHRONY_SLEW; otherwise empty. It is
+   * the device's own word, some seconds old, and no record holds it.
+   */
+  'closure'?: (string);
 }
 
 export interface Client__Output {
@@ -343,4 +348,9 @@ export interface Client__Output {
    * Its stop comes from an interruption of the service. The stop ends with the interruption, and releaseClient is refused.
    */
   'stoppedByInterruption': (boolean);
+  /**
+   * The code with which it tells a node that it refuses its customers for a cause of its own, such as CHRONY_SLEW; otherwise empty. It is
+   * the device's own word, some seconds old, and no record holds it.
+   */
+  'closure': (string);
 }

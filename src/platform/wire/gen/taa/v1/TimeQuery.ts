@@ -18,6 +18,11 @@ export interface TimeQuery {
    * The client's owner shuts it down, so the end of its lease is no fault of the TAA. Close the stream after this query.
    */
   'shutsDown'?: (boolean);
+  /**
+   * Optional. Why the TSA refuses its customers for a cause of its own, such as CHRONY_SLEW: up to 40 capitals, digits and underscores.
+   * It stands until the next query, or the end of the session. It is only shown to people, and no record holds it.
+   */
+  'closure'?: (string);
 }
 
 /**
@@ -36,4 +41,9 @@ export interface TimeQuery__Output {
    * The client's owner shuts it down, so the end of its lease is no fault of the TAA. Close the stream after this query.
    */
   'shutsDown': (boolean);
+  /**
+   * Optional. Why the TSA refuses its customers for a cause of its own, such as CHRONY_SLEW: up to 40 capitals, digits and underscores.
+   * It stands until the next query, or the end of the session. It is only shown to people, and no record holds it.
+   */
+  'closure': (string);
 }
