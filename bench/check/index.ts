@@ -34,9 +34,10 @@ import { measureByAddress, measureOnPage } from './by-address.js';
 import { measureFresh } from './fresh.js';
 import { measureScattered } from './scattered.js';
 import { TAACTL, timed, timedCheck, timedScript } from './timed.js';
+import { measureValidity } from './validity.js';
 
 const USAGE =
-  '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720, --fresh-files 2000, --address-hours 500, --page-hours 500 (0 leaves a part out), --rounds 3 (of those two), --delay 0 (such as 0,10), --beside CHECKOUT, --dir /var/tmp';
+  '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720, --fresh-files 2000, --address-hours 500, --page-hours 500, --roots-files 200 (0 leaves a part out), --rounds 3 (of those three), --pyhanko PYTHON, --delay 0 (such as 0,10), --beside CHECKOUT, --dir /var/tmp';
 /** With the invoice and its stamp, this makes 100 kB. */
 const invoiceFiller = (): string => randomBytes(68_100).toString('base64');
 /** Three certificates, an OCSP response and a revocation list. */
@@ -55,6 +56,8 @@ export async function check(args: readonly string[]): Promise<void> {
       'fresh-files': '2000',
       'address-hours': '500',
       'page-hours': '500',
+      'roots-files': '200',
+      pyhanko: '',
       rounds: '3',
       delay: '0',
       beside: '',
@@ -68,6 +71,7 @@ export async function check(args: readonly string[]): Promise<void> {
   const [addressHours = 0, pageHours = 0] = (['address-hours', 'page-hours'] as const).map((name) =>
     Math.floor(positive(name, values[name], 0, USAGE)),
   );
+  const rootsFiles = Math.floor(positive('roots-files', values['roots-files'], 0, USAGE));
   const rounds = Math.floor(positive('rounds', values.rounds, 1, USAGE));
   const delaysMs = values.delay.split(',').map((delay) => positive('delay', delay, 0, USAGE));
   const builds = buildsOf(values.beside);
@@ -87,6 +91,7 @@ export async function check(args: readonly string[]): Promise<void> {
   if (freshFiles > 0) await measureFresh(mkdtempSync(join(folder, 'fresh-')), freshFiles, builds);
   if (addressHours > 0) await measureByAddress(join(folder, 'address'), addressHours, builds, rounds);
   if (pageHours > 0) await measureOnPage(join(folder, 'page'), pageHours, builds, rounds);
+  if (rootsFiles > 0) await measureValidity(join(folder, 'roots'), rootsFiles, rounds, values.pyhanko);
 }
 
 /** A subscriber checks recorded tokens, ten to an audit. Each build's `taactl` asks the same node, and must give the same answers. */

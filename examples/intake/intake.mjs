@@ -50,6 +50,8 @@ const statuses = /** @type {const} */ ({
   none: 'accepted',
   wait: 'pending',
   review: 'held',
+  // Only a verifier with `roots` gives this step. This service accepts audited clocks only.
+  unaudited: 'returned',
   fetchEvidence: 'pending',
   fetchLists: 'pending',
   askForProof: 'returned',

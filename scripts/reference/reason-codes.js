@@ -24,7 +24,7 @@ the row of that stamp.
 
 The first of these rules that applies gives \`next\`:
 
-1. A final Yes has \`none\`. No and Altered have \`askSender\`.
+1. A final Yes has \`none\`. No and Altered have \`askSender\`, and Valid has \`unaudited\`.
 2. If \`missingLists\` names a list, the step is \`fetchLists\`.
 3. If the TAA has yet to decide about the doubt, the step is \`wait\`.
 4. Otherwise the most urgent step of the [advice](#advice) counts, in the order \`askSender\`, \`askForProof\`, \`fetchEvidence\`, \`wait\`. Without

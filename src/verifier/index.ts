@@ -20,7 +20,9 @@ export type { FailedRead, ReadWarning } from './entry/published/visit.js';
 export { Verifier, type AddedFile } from './entry/verifier.js';
 export type {
   PublishedTaa,
+  FetchCrl,
   ReadPublished,
+  RootsOnlyOptions,
   SeveralTaasOptions,
   TaaOptions,
   VerifierOptions,

@@ -12,6 +12,7 @@ export const exitCodeOfResult = (
   ({
     yes: exitCodes.ok,
     provisional: cannotWait ? exitCodes.notFullyChecked : exitCodes.ok,
+    unaudited: exitCodes.notFullyChecked,
     incomplete: exitCodes.notFullyChecked,
     altered: exitCodes.verificationFailed,
   })[result];

@@ -67,12 +67,14 @@ function knowsMore(one: Source, other: Source): boolean {
 export const endings = [recordOfToken, auditsOfToken, newerDoubts] as const;
 
 /**
- * A record at any TAA shows that the token is older than a theft, and meets every demand for a record.
+ * A record at any TAA shows that the token is older than a theft or a compromise, and meets every demand for a record.
  *
  * Example: during a move, a token passes only the gate of the old TAA. The new TAA has no record of it, and the token gets Yes.
  */
 function recordOfToken({ kind }: Raised, sources: readonly Source[]): boolean {
-  return (kind === 'theft' || kind === 'missingRecord') && sources.some((one) => factsOf(one).isRecorded);
+  return (
+    ['theft', 'compromise', 'missingRecord'].includes(kind) && sources.some((one) => factsOf(one).isRecorded)
+  );
 }
 
 /**
@@ -171,6 +173,7 @@ function addUp(sources: readonly Source[], inForce: readonly Raised[]): TokenFac
   const dates = all.flatMap(({ doubtsAsOf }) => doubtsAsOf ?? []);
   return {
     key: all.find(({ key }) => key !== null)?.key ?? null,
+    certificates: all.flatMap(({ certificates }) => certificates),
     service: serviceAmong(sources),
     objections: inForce.map(({ by: _by, ...objection }) => objection),
     isRecorded: all.some(({ isRecorded }) => isRecorded),

@@ -24,6 +24,8 @@ const byUrgency: readonly NextStep[] = [
   'askForProof',
   'fetchEvidence',
   'review',
+  // Before `wait`, so that a program which accepts provisional answers does not accept an unaudited one in the same ZIP file.
+  'unaudited',
   'wait',
   'none',
 ];
@@ -35,6 +37,7 @@ export const mostUrgentFirst = (a: NextStep, b: NextStep): number =>
 export function chooseNextStep(facts: StepFacts, now?: TaiNs): NextStep {
   const { answer, reasons, askAgainAt, awaitsDecision, missingLists = [] } = facts;
   if (isYes(answer)) return 'none';
+  if (answer === 'valid') return 'unaudited';
   if (answer === 'no' || answer === 'altered') return 'askSender';
   if (missingLists.length > 0) return 'fetchLists';
   if (awaitsDecision === true) return 'wait';

@@ -14,6 +14,7 @@ export const byGravity = [
   'yesByAudits',
   'yesWithoutInterlock',
   'provisional',
+  'valid',
   'noStamp',
   'noEvidence',
   'notShown',

@@ -6,12 +6,14 @@
  * no Yes. So a source judges its own audits (../moment/rules), and states only the outcome here.
  */
 
+import { equalBytes } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { JudgedMoment } from '../moment/index.js';
 import type { Reason } from '../reasons/reason.js';
+import type { UnitCertificate } from '../time-stamp-token.js';
 import { doubtReasons } from './doubt-reasons.js';
 import { isTheftOf } from './theft.js';
 
@@ -23,6 +25,10 @@ export const objectionKinds = [
   'doubt',
   /** The key that signed the token was reported stolen. */
   'theft',
+  /** The CA has revoked that key as compromised, or without a reason. */
+  'compromise',
+  /** Every certificate of that key was revoked by the time of the token. */
+  'revocation',
   /** The records show a prohibition but not that it lasted, or the cause of a doubt but not its period. */
   'suspicion',
   /** The key records its tokens, and the source does not show the record of this one. */
@@ -53,6 +59,8 @@ export type Service =
 export interface TokenFacts {
   /** SHA-256 of the registered key that signed the token; null if the source shows none. */
   readonly key: Uint8Array | null;
+  /** The registered DER certificates of that key. A revocation counts only against these, because anybody can make others. */
+  readonly certificates: readonly Uint8Array[];
   readonly service: Service;
   readonly objections: readonly Objection[];
   readonly isRecorded: boolean;
@@ -68,6 +76,7 @@ export interface TokenFacts {
 
 export const noFacts: TokenFacts = {
   key: null,
+  certificates: [],
   service: 'notShown',
   objections: [],
   isRecorded: false,
@@ -107,6 +116,13 @@ export function objectionsOfDoubts(
   ];
 }
 
+/** @param registered those that the same source proves */
+export const certificatesOfKey = (
+  unit: UnitCertificate,
+  registered: readonly UnitCertificate[],
+): readonly Uint8Array[] =>
+  [...new Set([unit, ...registered])].filter(({ spki }) => equalBytes(spki, unit.spki)).map(({ der }) => der);
+
 export function factsOfMoment(judged: JudgedMoment): TokenFacts {
   const { covered, missing, group, record, doubts } = judged;
   const devices = [judged, ...group.flatMap((member) => member.judged ?? [])];
@@ -115,6 +131,13 @@ export function factsOfMoment(judged: JudgedMoment): TokenFacts {
   const service = key === null ? 'notShown' : serviceOf(devices);
   return {
     key,
+    certificates:
+      unit === undefined
+        ? []
+        : certificatesOfKey(
+            unit,
+            devices.flatMap(({ units }) => units),
+          ),
     service,
     objections: covered ? [] : objectionsOfMoment(judged, key, service),
     isRecorded: record?.recorded === true,

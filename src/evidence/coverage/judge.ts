@@ -14,7 +14,13 @@ import { findingsOf, type Findings } from '../answer/findings.js';
 import { groundReasons } from '../answer/moment-reasons.js';
 import { recordReasons } from '../answer/parts.js';
 import { theftAmong } from '../answer/theft.js';
-import { noFacts, objection, objectionsOfDoubts, type TokenFacts } from '../answer/token-facts.js';
+import {
+  certificatesOfKey,
+  noFacts,
+  objection,
+  objectionsOfDoubts,
+  type TokenFacts,
+} from '../answer/token-facts.js';
 import {
   bareVerdict,
   forgedToken,
@@ -111,10 +117,13 @@ export function judgeByCoverage(
   const query = { ...context, evidence, token, match };
   const cover = findCover(query);
   const unit = cover?.certificate ?? match.unit;
-  return {
-    ...(cover === null
+  const outcome =
+    cover === null
       ? { ...answerInGap(query), facts: factsInGap(query) }
-      : withAccuracy(answerWithin(cover, query), cover, query)),
+      : withAccuracy(answerWithin(cover, query), cover, query);
+  return {
+    ...outcome,
+    ...(outcome.facts && { facts: { ...outcome.facts, certificates: certificatesOfKey(unit, units) } }),
     ...theftAmong(
       evidence.doubts.flatMap(({ doubts }) => doubts),
       sha256(unit.spki),

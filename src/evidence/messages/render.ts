@@ -14,6 +14,7 @@ import { refusedFileSentences } from './sentences/refused-files.js';
 import { revisionSentences } from './sentences/revisions.js';
 import type { Context, Sentences } from './sentences/sentence.js';
 import { signerSentences } from './sentences/signers.js';
+import { validitySentences } from './sentences/validity.js';
 import { warningSentences } from './sentences/warnings.js';
 import { termsFor, type Reader } from './terms.js';
 
@@ -24,6 +25,7 @@ const sentences: Sentences = {
   ...auditSentences,
   ...signerSentences,
   ...evidenceSentences,
+  ...validitySentences,
   ...documentSentences,
   ...revisionSentences,
   ...fileSentences,

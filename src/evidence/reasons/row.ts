@@ -8,6 +8,8 @@ export type NextStep =
   | 'wait'
   /** The document shows a sign of an edit before its stamp, which `warnings` names. Let a person look before you rely on the document. */
   | 'review'
+  /** The stamp is valid under your roots, but no TAA vouches for its clock. Decide whether that is enough for this document. */
+  | 'unaudited'
   /** Newer evidence should exist by now. Fetch the TSA's evidence file, or a new proof file or doubts file. */
   | 'fetchEvidence'
   /** Fetch the hourly lists that `missingLists` names. They are published beside the TSA's evidence file. */

@@ -16,6 +16,7 @@ import type { Basis } from '../moment/basis.js';
 import type { Restriction } from '../moment/restriction.js';
 import type { Reason, Refusal } from './reason.js';
 import { advice, cause, opening, prospect, uncoded } from './row.js';
+import type { RevocationReason } from '../validity/status.js';
 
 /** An audit may state a leap second that this program does not know, so an instant comes with the table that makes it UTC. */
 export interface At {
@@ -25,6 +26,15 @@ export interface At {
 
 /** The number of an audit; null if the evidence lacks that audit. */
 type Audit = number | null;
+
+/** The name in a certificate. It is a stranger's text. */
+export interface Signer {
+  readonly signer: string;
+}
+
+export interface Revoked extends At {
+  readonly revocation: RevocationReason | null;
+}
 
 export interface Between {
   readonly before: Audit;
@@ -509,7 +519,37 @@ export const reasonTable = {
   /** The space for a signature or a time-stamp in the PDF is empty. */
   SIGNATURE_EMPTY: cause('askSender'),
 
+  /// The TSA's certificate
+  /** The stamp is valid under the reader's roots until a certain time. No TAA vouches for its clock. */
+  VALID_UNTIL: cause<At>(),
+  /** A later good stamp covers this one, and so shows that it existed before a revocation, or before the end of its certificate. */
+  COVERED_BY_LATER_STAMP: cause<At>(),
+  /** The CA has revoked the TSA's certificate for a compromise, or without a reason. */
+  TSA_KEY_REVOKED: cause<Revoked>(),
+  /** The TSA's certificate was revoked for another reason before the stamp, or the certificate of a CA above it was revoked. */
+  CERTIFICATE_REVOKED: cause<Revoked & Signer>(),
+  /** The TSA's certificate leads to none of the reader's roots. */
+  NO_TRUSTED_ROOT: cause<Signer>('askSender'),
+  /** Neither the stamp nor any given file holds the TSA's certificate. */
+  TSA_CERTIFICATE_MISSING: cause('askSender'),
+  /** A certificate of the path has another purpose, breaks a constraint, or has an algorithm or a critical extension that is not judged. */
+  CERTIFICATE_NOT_ACCEPTED: cause<Signer & { readonly detail: string }>('askSender'),
+  /** A certificate of the path was not valid at the date of the stamp. */
+  CERTIFICATE_NOT_VALID_THEN: cause<Signer>('askSender'),
+  /** A certificate of the path has expired, and no valid stamp from before its end covers this one. */
+  CERTIFICATE_EXPIRED: cause<Signer & At>('askSender'),
+  /** The stamp is dated later than the reader's clock. */
+  STAMP_IN_FUTURE: cause('askSender'),
+  /** No CRL or OCSP response is recent enough to clear a certificate of the path. */
+  REVOCATION_UNKNOWN: cause<Signer>(),
+  /** A current CRL was to be fetched, and could not be had. */
+  CRL_NOT_FETCHED: cause<Signer>(),
+
   /// Advice
+  /** Check again with the CA's current CRL. */
+  ADD_CRL: advice('fetchEvidence'),
+  /** The CA's current CRL is older than the stamp, so check again with the next one. */
+  ADD_CRL_AFTER: advice<At>('fetchEvidence'),
   /** Check again with newer evidence. */
   CHECK_AGAIN: advice('fetchEvidence'),
   /** Check again after the time at which the answer can become final. */
@@ -572,6 +612,7 @@ export const reasonTable = {
   STAMP_MAY_COVER_TEXT: uncoded(),
   FIELD_MAY_COVER_TEXT: uncoded(),
   STOLEN_KEY_MAY_BE_REFUSED: uncoded<At>(),
+  REVOKED_KEY_MAY_BE_REFUSED: uncoded<At>(),
   KEEP_PROOF_FILE: uncoded(),
   IN_PACKED_FILES: uncoded<Quoting & { readonly file: string; readonly others: number }>(),
 } as const;

@@ -18,14 +18,14 @@ export interface RevokedCertificate extends Revocation {
 }
 
 export type StampValidity =
-  /** `until`: when the first certificate of the path ends. */
-  | { readonly is: 'valid'; readonly until: PosixSeconds }
+  /** `until`: when the first certificate of the path ends. `coveredAt`: the covering stamps with which the token is valid. */
+  | { readonly is: 'valid'; readonly until: PosixSeconds; readonly coveredAt: readonly PosixSeconds[] }
   /** No certificate at hand is the signer's. */
   | { readonly is: 'noCertificate' }
   | { readonly is: 'future' }
   /** No path to a root was valid at the token's own time. */
   | { readonly is: 'untrusted'; readonly fault: PathFault }
-  | { readonly is: 'revoked'; readonly revoked: RevokedCertificate }
+  | { readonly is: 'revoked'; readonly revoked: RevokedCertificate; readonly isOfTsa: boolean }
   | { readonly is: 'expired'; readonly name: string; readonly at: PosixSeconds }
   /** `askAgainAt`: the data is current, but older than the token, and its CA has promised newer data by then. */
   | { readonly is: 'unknown'; readonly name: string; readonly askAgainAt: PosixSeconds | null };
@@ -69,21 +69,22 @@ interface Sighting {
   readonly isNow: boolean;
 }
 
-/** Of the results for several paths and times, the first in this order counts. A thief would add a path whose revocation is unknown. */
-const byPrecedence: readonly StampValidity['is'][] = ['valid', 'revoked', 'unknown', 'expired', 'untrusted'];
+/** If no path is valid at any time, the first cause in this order is named. */
+const byPrecedence: readonly StampValidity['is'][] = ['revoked', 'unknown', 'expired'];
 
 export class StampValidator {
-  readonly #data: ValidationData;
+  /** With the roots. */
+  readonly data: ValidationData;
   readonly #graph: CertificateGraph;
 
   constructor(roots: readonly ForeignCertificate[], data: ValidationData) {
-    this.#data = joinData({ ...NO_DATA, certificates: roots }, data);
+    this.data = joinData({ ...NO_DATA, certificates: roots }, data);
     this.#graph = new CertificateGraph(roots, data.certificates);
   }
 
   /** @param coveredAt the times of the later stamps that cover this one, and that are good themselves */
   validate(token: TimeStampToken, coveredAt: readonly PosixSeconds[], now: PosixSeconds): StampValidity {
-    const signers = findSigners(token, this.#data);
+    const signers = findSigners(token, this.data);
     if (signers.length === 0) return { is: 'noCertificate' };
     const paths = this.findPaths(signers, token.seconds);
     if ('fault' in paths) return { is: 'untrusted', fault: paths };
@@ -92,9 +93,14 @@ export class StampValidator {
     const results = paths.flatMap((path) =>
       sightings.map((seen) => this.#validateAt(path, token, seen, now)),
     );
-    const rank = ({ is }: StampValidity): number => byPrecedence.indexOf(is);
-    const end = (result: StampValidity): number => (result.is === 'valid' ? result.until : 0);
-    return results.sort((a, b) => rank(a) - rank(b) || end(b) - end(a))[0] as StampValidity;
+    const valid = results.filter((result) => result.is === 'valid');
+    if (valid.length > 0) {
+      const until = Math.max(...valid.map((result) => result.until));
+      return { is: 'valid', until, coveredAt: [...new Set(valid.flatMap((result) => result.coveredAt))] };
+    }
+    return results.sort(
+      (a, b) => byPrecedence.indexOf(a.is) - byPrecedence.indexOf(b.is),
+    )[0] as StampValidity;
   }
 
   /** @param signers at least one @returns the paths that were valid at that time, or why there is none */
@@ -145,28 +151,26 @@ export class StampValidator {
 
   /** The certificates whose CRLs a verdict about the token needs. Each leads to a root, so no stranger has chosen its addresses. */
   certificatesToClear(token: TimeStampToken): readonly ForeignCertificate[] {
-    const signers = findSigners(token, this.#data);
+    const signers = findSigners(token, this.data);
     const paths = signers.length === 0 ? [] : this.findPaths(signers, token.seconds);
     if ('fault' in paths) return [];
     return [...new Set(paths.flatMap((path) => path.slice(0, Math.max(1, path.length - 1))))];
   }
 
-  /** The certificates of this key that lead to a root. */
-  certificatesOfKey(spki: Uint8Array): readonly ForeignCertificate[] {
-    return this.#graph.certificatesOfKey(spki);
+  /** Whether the certificate leads to a root by its signatures, whatever its dates. */
+  isCertified(certificate: ForeignCertificate): boolean {
+    return this.#graph.isCertified(certificate);
   }
 
   /** The CAs that have signed the certificate: those under a root, or else those whose key no forger can have made. */
   issuersOf(certificate: ForeignCertificate): readonly ForeignCertificate[] {
     const certified = this.#graph.issuersOf(certificate);
-    return certified.length > 0 ? certified : findIssuers(certificate, this.#data);
+    return certified.length > 0 ? certified : findIssuers(certificate, this.data);
   }
 
   /** @param certificate is known to be genuine. Anybody can issue himself a certificate for a TSA's key, and revoke that. */
   standingOf(certificate: ForeignCertificate): Standing {
-    const standings = this.issuersOf(certificate).map((issuer) =>
-      standingOf(certificate, issuer, this.#data),
-    );
+    const standings = this.issuersOf(certificate).map((issuer) => standingOf(certificate, issuer, this.data));
     return {
       revocations: standings.flatMap(({ revocations }) => revocations).sort((a, b) => a.at - b.at),
       reports: standings.flatMap(({ reports }) => reports),
@@ -175,23 +179,30 @@ export class StampValidator {
 
   #validateAt(path: Path, { seconds }: TimeStampToken, seen: Sighting, now: PosixSeconds): StampValidity {
     const revoked = this.findRevoked(path, seconds, seen.isNow ? null : seen.at);
-    if (revoked !== null) return { is: 'revoked', revoked };
+    if (revoked !== null)
+      return { is: 'revoked', revoked, isOfTsa: revoked.name === path[0]?.subjectName.label };
     const ended = findDateFault(path, seen.at);
     if (ended?.fault === 'expired') return { is: 'expired', name: ended.name, at: ended.at };
-    return this.findUncleared(path, seconds, seen.at, now) ?? { is: 'valid', until: endOf(path) };
+    return (
+      this.findUncleared(path, seconds, seen.at, now) ?? {
+        is: 'valid',
+        until: endOf(path),
+        coveredAt: seen.isNow ? [] : [seen.at],
+      }
+    );
   }
 
   /** Null for a root, which nobody can revoke. A TSA's own certificate among the roots still has a CA, unless it is self-signed. */
   #standingIn(path: Path, height: number): Standing | null {
     const certificate = path[height] as ForeignCertificate;
     const issuer = path[height + 1];
-    if (issuer !== undefined) return standingOf(certificate, issuer, this.#data);
+    if (issuer !== undefined) return standingOf(certificate, issuer, this.data);
     return height === 0 && !isSelfIssued(certificate) ? this.standingOf(certificate) : null;
   }
 
   #compromisesOfKey({ spki }: ForeignCertificate): readonly Revocation[] {
-    return this.certificatesOfKey(spki).flatMap((one) =>
-      this.standingOf(one).revocations.filter(isCompromise),
-    );
+    return this.#graph
+      .certificatesOfKey(spki)
+      .flatMap((one) => this.standingOf(one).revocations.filter(isCompromise));
   }
 }

@@ -15,6 +15,9 @@ export const NO_DATA: ValidationData = { certificates: [], crls: [], responses: 
 export const countItems = ({ certificates, crls, responses }: ValidationData): number =>
   certificates.length + crls.length + responses.length;
 
+export const hasRevocationData = ({ crls, responses }: ValidationData): boolean =>
+  crls.length + responses.length > 0;
+
 /** Sorts DER items by what they are, and leaves out whatever is none of the three. Never throws. */
 export function readValidationData(items: Iterable<Uint8Array>): ValidationData {
   const certificates: ForeignCertificate[] = [];

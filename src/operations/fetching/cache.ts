@@ -2,6 +2,7 @@
  * The fetched files in the user's cache. Nothing in it is trusted: whoever reads a file verifies it again.
  *
  *   indexes/HASH                       the index of the address with this hash
+ *   crls/HASH                          the CRL at the address with this hash
  *   FINGERPRINT/genesis
  *   FINGERPRINT/DEVICE.evidence
  *   FINGERPRINT/lists/DEVICE.HOUR.tokens
@@ -45,6 +46,7 @@ const digestOf = (bytes: Uint8Array): string => hexOf(sha256(bytes));
 /** Paths in the cache. All names must be safe, as those of `readIndex` and `maxBytesOfPublished` are. */
 export const places = {
   index: (address: string): string => join('indexes', digestOf(bytesOf(address))),
+  crl: (address: string): string => join('crls', digestOf(bytesOf(address))),
   genesis: (fingerprint: string): string => join(fingerprint, 'genesis'),
   evidence: (fingerprint: string, device: string): string => join(fingerprint, `${device}.evidence`),
   list: (fingerprint: string, name: string): string => join(fingerprint, 'lists', name),

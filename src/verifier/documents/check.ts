@@ -16,10 +16,11 @@ import type { Folder } from './folder.js';
 import { lookAhead } from './look-ahead.js';
 import { wordResult } from './output/result-words.js';
 import { judgeDocument, type JudgedDocument } from './result.js';
-import { collectMissingLists, type CheckRow, type DocumentResult } from './rows.js';
+import { collectMissingLists, isGood, type CheckRow, type DocumentResult } from './rows.js';
 import type { DocumentFile } from './source.js';
 import { hasClockJudged, isStamp, type StampFinding, type FoundStamp } from './stamp.js';
 import { withEvidenceUnfetched, type IsUnfetched } from './unfetched.js';
+import type { CertificateJudge } from './validity/certificate-judge.js';
 import { isStampMismatch } from './warnings.js';
 
 /** The options of a check: the period whose stamps are checked, which stamps count, and a callback for progress. */
@@ -43,6 +44,10 @@ export interface CheckOptions {
   readonly confirmed?: boolean;
   /** The present time. Without it, the `next` of a result is `wait` even if its `askAgainAt` has passed. */
   readonly now?: TaiNs;
+  /** Whether a Valid stamp is enough for the reader, so that its date may put a document outside the period. */
+  readonly acceptsUnaudited?: boolean | undefined;
+  /** Adds what certificates and their revocation say to the answers of the judge. */
+  readonly certificates?: CertificateJudge;
   /** Computes the SHA-256 of each document, which may take a second pass over it. */
   readonly withHashes?: boolean;
   /** @param fileCount includes the files in ZIP files */
@@ -97,7 +102,7 @@ export async function* checkFolder(
     const lacksFiles = isUnfetched?.(tokens, collectMissingLists(judged.rows), unrecorded) === true;
     const result = wordResult(lacksFiles ? withEvidenceUnfetched(judged) : judged, options.now);
     const isHidden =
-      result.integrity === 'unchanged' && result.time !== null
+      hasAcceptedDate(result, options) && result.time !== null
         ? datesForPeriod(result.time, result.rows).every(isOutside)
         : areAllOutside && isDated(result);
     yield { file, stamps, stampsOfZip, result: isHidden && !isInEveryPeriod ? null : result };
@@ -111,10 +116,10 @@ export async function* checkFolder(
 async function judgeWithZip(
   examined: ExaminedFile,
   judge: Judge,
-  { confirmed, now }: CheckOptions,
+  { confirmed, now, certificates }: CheckOptions,
 ): Promise<JudgedDocument> {
   const { file, findings, stampsOfZip = [], contents } = examined;
-  const own = await judgeDocument(file.name, examined, judge, confirmed, now);
+  const own = await judgeDocument(file.name, examined, judge, confirmed, now, certificates);
   if (contents !== undefined) return { ...own, contents };
   if (isAcceptable(own) || stampsOfZip.length === 0) return own;
   const withZip = await judgeDocument(
@@ -123,9 +128,10 @@ async function judgeWithZip(
     judge,
     confirmed,
     now,
+    certificates,
   );
-  const isBetter = isCovered(own.answer) ? isAcceptable(withZip) : isCovered(withZip.answer);
-  return isBetter ? withZip : own;
+  if (isCovered(own.answer)) return isAcceptable(withZip) ? withZip : own;
+  return isGood(withZip.answer) ? withZip : own;
 }
 
 const isAcceptable = ({ answer, overdue }: JudgedDocument): boolean => isCovered(answer) && overdue === null;
@@ -135,7 +141,14 @@ const isAcceptable = ({ answer, overdue }: JudgedDocument): boolean => isCovered
  * the date of a known TSA may put a document outside the period.
  */
 const isOfKnownTsa = ({ clock, device }: CheckRow): boolean =>
-  clock !== 'noEvidence' && (clock !== 'notShown' || device !== null);
+  clock !== 'noEvidence' &&
+  (device !== null || !(clock === 'notShown' || clock === 'inDoubt' || clock === 'valid'));
+
+/** Beside a TAA, a sender who withholds evidence can get Valid for any date. So that date counts only if the reader accepts Valid. */
+const hasAcceptedDate = (
+  { integrity, answer }: DocumentResult,
+  { acceptsUnaudited }: CheckOptions,
+): boolean => integrity === 'unchanged' || (answer === 'valid' && acceptsUnaudited === true);
 
 const isDated = ({ integrity, rows }: DocumentResult): boolean =>
   integrity === 'matches' && rows.every(isOfKnownTsa);

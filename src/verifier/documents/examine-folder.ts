@@ -123,7 +123,9 @@ export async function* examineFolder(
     entries: readonly DocumentFile[],
   ): Promise<readonly ExaminedFile[]> => {
     const outer = await examine(zip);
-    const stampsOfZip = outer.findings.filter(isStamp).map((stamp) => ({ ...stamp, remarks: byStampOfZip }));
+    const stampsOfZip = outer.findings
+      .filter(isStamp)
+      .map((stamp) => ({ ...stamp, remarks: byStampOfZip, zip: zip.name }));
     const contents: PackedFile[] = [];
     const lines: ExaminedFile[] = [];
     const warnings: [file: string, Warning][] = [];

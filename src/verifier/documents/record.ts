@@ -59,6 +59,8 @@ export interface EvidenceRoles {
   readonly strayProofs: readonly string[];
   /** No TAA is trusted, so these were not read. */
   readonly unreadEvidence: readonly string[];
+  /** The names in the root certificates that the reader has trusted for TSAs without a TAA. */
+  readonly roots?: readonly string[];
 }
 
 /** The hourly lists that a check has asked one web server for in vain, by their names. */

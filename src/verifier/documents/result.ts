@@ -14,6 +14,7 @@ import { withoutProspects, type Reason } from '#evidence/reasons/reason.js';
 import type { Examined } from './examine.js';
 import type { LaterRevisions } from './pdf/revisions.js';
 import {
+  isGood,
   isMatching,
   needsReview,
   type DocumentResult,
@@ -26,11 +27,12 @@ import { judgeClock, makeRow, type JudgedFinding, type JudgedRow } from './stamp
 import { findFault, isStamp, isWithoutDocument, type StampFinding, type Found } from './stamp.js';
 import {
   distinctWarnings,
-  stolenKey,
   versionToCompare,
   warningsOfFinding,
+  warningsOfKey,
   type Warning,
 } from './warnings.js';
+import type { CertificateJudge, Clocked } from './validity/certificate-judge.js';
 
 /** A `DocumentResult` before it has its sentences. */
 export interface JudgedDocument
@@ -54,6 +56,7 @@ export const documentRules = [
   failingStamp,
   earliestYes,
   earliestProvisional,
+  earliestValid,
   nothingJudged,
 ] as const;
 
@@ -70,7 +73,7 @@ interface DocumentFacts {
   readonly byTime: readonly DocumentFinding[];
   /** The first in the order of the file. */
   readonly firstFound: DocumentFinding;
-  /** A stamp with a Yes or a provisional answer covers the document as people see it now. */
+  /** A stamp with a Yes, a provisional answer or Valid covers the document as people see it now. */
   readonly hasGoodStamp: boolean;
 }
 
@@ -130,6 +133,11 @@ function earliestProvisional({ byTime }: DocumentFacts): DocumentFinding | null 
   return provisional.find(({ row }) => row.overdue === null) ?? provisional[0] ?? null;
 }
 
+/** Example: a supplier's stamp of 1 April is Valid, and the holder's of 3 April gets Yes. The rules above give the date 3 April. */
+function earliestValid({ byTime }: DocumentFacts): DocumentFinding | null {
+  return byTime.find(({ row }) => row.integrity === 'matches' && row.answer === 'valid') ?? null;
+}
+
 /** A stamp that matches says more than one that cannot be read. Example: the evidence does not know the TSA, which gives No evidence. */
 function nothingJudged({ byTime, firstFound }: DocumentFacts): DocumentFinding {
   return byTime.find(({ row }) => row.integrity === 'matches') ?? firstFound;
@@ -144,16 +152,18 @@ export async function judgeDocument(
   judge: Judge,
   demandsConfirmed = false,
   now?: TaiNs,
+  certificates?: CertificateJudge,
 ): Promise<JudgedDocument> {
-  const clocked = [];
-  for (const finding of findings) clocked.push(await withClock(finding, judge, demandsConfirmed));
+  const byTaas: Clocked[] = [];
+  for (const finding of findings) byTaas.push(await withClock(finding, judge, demandsConfirmed));
+  const clocked = (await certificates?.judge(byTaas, signatures)) ?? byTaas;
   const hasGoodStamp = clocked.some(
     ({ finding, clock }) =>
       isStamp(finding) &&
       finding.fault === null &&
       laterVerdict(finding) === 'unchanged' &&
       clock !== null &&
-      isCovered(clock.answer),
+      isGood(clock.answer),
   );
   const judged = clocked.map(({ finding, clock }) => ({
     ...makeRow(file, finding, clock, hasGoodStamp),
@@ -169,7 +179,7 @@ export async function judgeDocument(
   const integrity =
     deciding.row.integrity === 'visibleSignature' && hasGoodStamp ? 'matches' : deciding.row.integrity;
   const thefts = clocked.flatMap(({ clock }) =>
-    clock?.theftReportedAt !== undefined && isCovered(clock.answer) ? stolenKey(clock.theftReportedAt) : [],
+    clock !== null && isCovered(clock.answer) ? warningsOfKey(clock) : [],
   );
   const answer = chooseAnswer({ ...deciding.row, integrity });
   const reasons = [
@@ -199,6 +209,7 @@ export async function judgeDocument(
     tsa,
     taa,
     ...stepAfter(decidingStep(deciding, byTime, integrity), shownWarnings, now),
+    validUntil: answer === 'valid' ? deciding.row.validUntil : null,
     certificateEnds: byTime.at(-1)?.row.certificateEnds ?? null,
     rows: judged.map(({ row }) => row),
     warnings: shownWarnings,
@@ -228,7 +239,7 @@ function stepAfter(
 ): Pick<DocumentResult, 'next' | 'askAgainAt'> {
   const next = chooseNextStep(facts, now);
   // No wait ends a sign of an edit. Any other step comes first, because a document without a date is not worth a person's time.
-  if ((next === 'none' || next === 'wait') && needsReview({ warnings }))
+  if (['none', 'wait', 'unaudited'].includes(next) && needsReview({ warnings }))
     return { next: 'review', askAgainAt: null };
   return { next, askAgainAt: next === 'wait' ? (facts.askAgainAt ?? null) : null };
 }

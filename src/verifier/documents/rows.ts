@@ -43,7 +43,12 @@ export type RowAnswer =
   | 'contentMissing'
   | 'unreadable'
   | 'unsupported'
-  | 'noEvidence';
+  | 'noEvidence'
+  /** The stamp is valid under the reader's roots, and no TAA vouches for its clock. */
+  | 'valid';
+
+/** A Yes, an answer that can become one, or Valid. */
+export const isGood = (answer: string): boolean => isCovered(answer) || answer === 'valid';
 
 export interface Outcome {
   readonly answer: RowAnswer;
@@ -86,7 +91,7 @@ export interface DocumentWarning {
     | 'visibleStamp'
     /** A signature field can do the same, and holds no signature that could be compared. */
     | 'visibleField'
-    /** The key of a good stamp was reported stolen, so only the token's record still proves its date. */
+    /** The key of a good stamp was reported stolen, or revoked as stolen. Only the token's record, or a later stamp, still proves its date. */
     | 'stolenKey';
   /** Clauses without a final stop. */
   readonly text: Bilingual;
@@ -142,13 +147,17 @@ export interface CheckRow extends Explained {
   readonly isExtended: boolean;
   readonly integrity?: Integrity;
   /** The answer for the token alone; null if it was not judged. */
-  readonly clock?: Answer | 'noEvidence' | null;
+  readonly clock?: Answer | 'noEvidence' | 'valid' | null;
   /** Two sites confirmed the time of the token. Only then is a `clock` of `yes` shown as a plain "Yes". It is no answer by itself. */
   readonly isConfirmed?: boolean;
   /** The serial number of the token, in hexadecimal. */
   readonly serial?: string | null;
   /** When the certificate of the token's signer ends; null if neither token nor evidence holds it. */
   readonly certificateEnds?: TaiNs | null;
+  /** Until when a stamp with the `clock` `valid` stays so, unless a later stamp renews it. */
+  readonly validUntil?: TaiNs | null;
+  /** A CRL or an OCSP response has shown whether the certificate of the token's signer was revoked. */
+  readonly isRevocationJudged?: boolean;
   readonly basis?: Basis | null;
   /** Since when the token is on record. */
   readonly recordedAt?: TaiNs | null;
@@ -192,7 +201,7 @@ export interface DocumentResult extends Required<Explained> {
   /** The time that the deciding stamp states: the earliest with a yes, the last before a change, or the one that fails the document. */
   readonly time: TaiNs | null;
   /** The answer for the token of that stamp. */
-  readonly clock: Answer | 'noEvidence' | null;
+  readonly clock: Answer | 'noEvidence' | 'valid' | null;
   /** Two sites confirmed the time of that token. It is no answer by itself. */
   readonly isConfirmed: boolean;
   /** Why a provisional `answer` cannot just wait; otherwise null. Do not accept such a document. */
@@ -204,6 +213,8 @@ export interface DocumentResult extends Required<Explained> {
   readonly next: NextStep;
   /** When the wait ends. Null unless `next` is `wait`, and a date is known. */
   readonly askAgainAt: TaiNs | null;
+  /** Null unless the answer is `valid`. */
+  readonly validUntil: TaiNs | null;
   /** Of the newest stamp. */
   readonly certificateEnds: TaiNs | null;
   readonly rows: readonly Required<CheckRow>[];
@@ -230,10 +241,13 @@ export function countRow(totals: Totals, { answer }: Pick<Explained, 'answer'>):
 }
 
 /** Sums up the totals of a check. A check without any document has shown nothing, and so is `incomplete`. */
-export function overallResult(totals: Totals): 'yes' | 'provisional' | 'incomplete' | 'altered' {
+export function overallResult(
+  totals: Totals,
+): 'yes' | 'provisional' | 'unaudited' | 'incomplete' | 'altered' {
   const answers = Object.keys(totals).filter((answer) => answer !== 'signedLater');
   if (answers.includes('altered')) return 'altered';
-  if (answers.length === 0 || !answers.every(isCovered)) return 'incomplete';
+  if (answers.length === 0 || !answers.every(isGood)) return 'incomplete';
+  if (answers.includes('valid')) return 'unaudited';
   return answers.includes('provisional') ? 'provisional' : 'yes';
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { taiFromDate } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import { isCovered } from '#evidence/answer/answer.js';
 import {
   forgedToken,
@@ -24,7 +25,14 @@ import {
 } from '#evidence/time-stamp-token.js';
 import { demandConfirmed, lacksConfirmation } from './confirmed.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
-import type { CheckRow, Explained, Integrity, Outcome, RowAnswer } from './rows.js';
+import {
+  isGood,
+  type CheckRow,
+  type Explained,
+  type Integrity,
+  type Outcome,
+  type RowAnswer,
+} from './rows.js';
 import { findFault, hasClockJudged, isStamp, isWithoutDocument, type StampFinding } from './stamp.js';
 
 /** A `CheckRow` before it has its sentences. */
@@ -41,7 +49,13 @@ export interface JudgedFinding {
   readonly isUnjudged: boolean;
 }
 
-type ClockVerdict = Partial<Omit<Verdict, 'answer'>> & {
+export type ClockVerdict = Partial<Omit<Verdict, 'answer'>> & {
+  /** The answer rests on the reader's roots alone. */
+  readonly isOfUnknownTsa?: true;
+  readonly validUntil?: TaiNs;
+  readonly isRevocationJudged?: true;
+  /** Since when the CA holds the key to be compromised, if the token keeps its answer nevertheless. */
+  readonly compromisedAt?: TaiNs;
   readonly answer: NonNullable<CheckRow['clock']>;
   readonly reasons: readonly Reason[];
 };
@@ -61,7 +75,7 @@ export async function judgeClock(
 }
 
 function isUnjudged(finding: StampFinding, clock: ClockVerdict | null): boolean {
-  if (clock?.answer === 'noEvidence') return true;
+  if (clock?.answer === 'noEvidence' || clock?.isOfUnknownTsa === true) return true;
   if (clock !== null && speaksAgainst(clock)) return false;
   if (findFault(finding)?.isUnjudged === true) return true;
   // Otherwise a sender could fail a good document by adding any TSA's bracket for its second stamp.
@@ -112,7 +126,7 @@ const integrityOfFault: Partial<Record<RowAnswer, Integrity>> = {
 /** What the evidence holds against a token outranks the document's fault, and the lack of evidence does not. */
 function chooseAnswer(fault: Outcome | null, clock: ClockVerdict | null): RowAnswer {
   if (fault === null || clock === null) return (fault ?? clock ?? outcomes.noStamp).answer;
-  const isAgainst = fault.answer === 'signedLater' ? !isCovered(clock.answer) : speaksAgainst(clock);
+  const isAgainst = fault.answer === 'signedLater' ? !isGood(clock.answer) : speaksAgainst(clock);
   return (isAgainst ? clock : fault).answer;
 }
 
@@ -169,6 +183,8 @@ export function makeRow(
     isConfirmed: clock?.isConfirmed === true,
     serial: stamp?.token.serial.toString(16) ?? null,
     certificateEnds: certificateEnds === undefined ? null : taiFromDate(1000 * certificateEnds),
+    validUntil: clock?.validUntil ?? null,
+    isRevocationJudged: clock?.isRevocationJudged === true,
     basis: clock?.basis ?? null,
     recordedAt: clock?.recordedAt ?? null,
     askAgainAt: clock?.askAgainAt ?? null,

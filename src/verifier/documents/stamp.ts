@@ -40,6 +40,8 @@ export interface FoundStamp {
   readonly time: TaiNs;
   /** Why the token is not shown to be for this document; null if it is. */
   readonly fault: Fault | null;
+  /** The other tokens of the same signature whose bytes it has stamped. */
+  readonly coveredTokens?: readonly Uint8Array[];
 }
 
 interface Place {
@@ -49,6 +51,10 @@ interface Place {
   readonly later?: LaterRevisions;
   /** The token file or detached signature in which it was found; absent if that was the document itself. */
   readonly link?: Link;
+  /** The name of the ZIP file that it stamps, if the document lies in that file. */
+  readonly zip?: string;
+  /** The certificates, CRLs and OCSP responses of its signature, and those of its PDF, unverified. */
+  readonly carried?: readonly (readonly Uint8Array[])[];
   /** How that file was matched with the document. */
   readonly remarks?: readonly Reason[] | undefined;
 }
@@ -67,6 +73,12 @@ export const isFinding = (found: Found): found is StampFinding => !isBareSignatu
 /** Whether the bytes that a stamp or a signature covers do not match it. */
 export const isAltered = (found: Found): boolean =>
   isFinding(found) ? findFault(found)?.answer === 'altered' : found.comparison === 'differs';
+
+/** Other findings stay the objects that they are, because callers compare them with `outcomes`. */
+export const withCarried = (found: Found, items: readonly Uint8Array[]): Found =>
+  items.length > 0 && ('token' in found || isBareSignature(found))
+    ? { ...found, carried: [...(found.carried ?? []), items] }
+    : found;
 
 export const isStamp = (finding: StampFinding): finding is StampFinding & FoundStamp => 'token' in finding;
 

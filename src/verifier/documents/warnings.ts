@@ -10,6 +10,7 @@ import type { UnsearchedPart } from '#evidence/reasons/table.js';
 import { addTo } from './names.js';
 import type { DocumentWarning } from './rows.js';
 import { findFault, isStamp, type BareSignature, type StampFinding } from './stamp.js';
+import type { ClockVerdict } from './stamp-row.js';
 
 export interface Warning {
   readonly code: DocumentWarning['code'];
@@ -31,6 +32,14 @@ export const isStampMismatch = ({ code }: Pick<Warning, 'code'>): boolean => cod
 /** The CA revokes the certificate of a stolen key, so a holder must not wait for the day on which that certificate ends. */
 export const stolenKey = (reportedAt: TaiNs): Warning =>
   warning('stolenKey', { code: 'STOLEN_KEY_MAY_BE_REFUSED', at: reportedAt }, { code: 'KEEP_PROOF_FILE' });
+
+/** For a token that keeps its Yes, although its key was reported stolen to a TAA, or revoked as stolen by its CA. */
+export function warningsOfKey({ theftReportedAt, compromisedAt, facts }: ClockVerdict): readonly Warning[] {
+  if (theftReportedAt !== undefined) return [stolenKey(theftReportedAt)];
+  if (compromisedAt === undefined) return [];
+  const advice: readonly Reason[] = facts?.isRecorded === true ? [{ code: 'KEEP_PROOF_FILE' }] : [];
+  return [warning('stolenKey', { code: 'REVOKED_KEY_MAY_BE_REFUSED', at: compromisedAt }, ...advice)];
+}
 
 /** @param stampedAt the time of the stamp on that revision */
 export const versionToCompare = (revisionEnd: number, stampedAt: TaiNs | null = null): Reason => ({

@@ -8,7 +8,13 @@ import type { TaiNs } from '#base/time/types.js';
 import type { SentDocument } from './document.js';
 import type { FilesContext, FilesOptions } from './files.js';
 import type { FileToCheck } from './given-files.js';
-import { taasOf, type PublishedTaa, type SeveralTaasOptions, type VerifierSettings } from './options.js';
+import {
+  taasOf,
+  type PublishedTaa,
+  type RootsOnlyOptions,
+  type SeveralTaasOptions,
+  type VerifierSettings,
+} from './options.js';
 import type { TimeQuestion } from './time.js';
 
 type Named = Readonly<Record<string, unknown>>;
@@ -104,9 +110,11 @@ export function requireTimeQuestion(question: TimeQuestion): void {
 }
 
 /** A missing fingerprint is a `TrustError`, which says where to get one. @throws TypeError */
-export function requireTaas(options: PublishedTaa | SeveralTaasOptions<PublishedTaa>): void {
+export function requireTaas(
+  options: PublishedTaa | SeveralTaasOptions<PublishedTaa> | RootsOnlyOptions,
+): void {
   requireObject({ options });
-  const { taas, ...beside }: Partial<Record<keyof PublishedTaa | 'taas', unknown>> = options;
+  const { taas, ...beside }: Partial<Record<keyof PublishedTaa | 'taas' | 'roots', unknown>> = options;
   if ('taas' in options && !(Array.isArray(taas) && taas.length > 0))
     throw new TypeError('taas must be an array of at least one TAA');
   // A TAA that is silently left out, or is not asked, could not object.

@@ -27,6 +27,7 @@ import { utcOrNull } from './json.js';
 import type { FailedRead, FolderVisit, ReadWarning } from './published/visit.js';
 import { layOut, resultWithoutStamp, type SentFolder } from './sent-folder.js';
 import { refusalFields, type RefusalFields } from '../documents/output/refusal.js';
+import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
 
 /** A document, with the files that came with it. */
 export interface SentDocument {
@@ -63,7 +64,7 @@ export interface FileAnswer {
   /** The time that the deciding stamp states. It is proven only with a Yes. */
   readonly time: string | null;
   /** The answer for the token of that stamp alone. */
-  readonly clock: Answer | 'noEvidence' | null;
+  readonly clock: Answer | 'noEvidence' | 'valid' | null;
   /** Two sites confirmed the time of that token. Otherwise people are shown a `yes` as "Yes, by audits". */
   readonly isConfirmed: boolean;
   readonly tsa: string | null;
@@ -72,6 +73,8 @@ export interface FileAnswer {
    * Null if neither the token nor the evidence holds that certificate.
    */
   readonly certificateEnds: string | null;
+  /** Until when the answer `valid` holds, unless a later stamp renews the document. Null for any other answer. */
+  readonly validUntil: string | null;
   /** The TAA whose evidence decides. `hash` is its fingerprint. */
   readonly taa: { readonly name: string; readonly hash: string } | null;
   /** The answer says nothing of what became known after this. */
@@ -104,6 +107,7 @@ export interface DocumentContext {
   readonly visit: FolderVisit;
   readonly now: TaiNs;
   readonly confirmed: boolean;
+  readonly certificateOptions: CertificateOptions;
 }
 
 interface CheckedFolder extends DocumentsExamination {
@@ -113,12 +117,12 @@ interface CheckedFolder extends DocumentsExamination {
 
 async function checkSent(
   document: SentDocument,
-  { pools, visit, now, confirmed }: DocumentContext,
+  { pools, visit, now, confirmed, certificateOptions }: DocumentContext,
 ): Promise<CheckedFolder> {
   const sent = await layOut(document);
   const evidence = new FileEvidence(pools, undefined, visit.finder);
   const options = { now, confirmed, withHashes: true, isUnfetched: visit.isUnfetched };
-  const examination = await examineDocuments({ ...sent, evidence, ...options });
+  const examination = await examineDocuments({ ...sent, evidence, ...options, ...certificateOptions });
   const checked: CheckedDocument[] = [];
   for await (const one of examination.documents)
     // A token that is for another file gets a result of its own, about which nobody has asked.
@@ -176,6 +180,8 @@ function sumUpZip({ name, bytes }: SentDocument, answers: readonly FileAnswer[])
     missingLists: [...new Set(answers.flatMap(({ missingLists }) => missingLists))].sort(),
     reason: bilingual(`${about}: ${gravest.reason.en}`, `${about}：${gravest.reason.ja}`),
     certificateEnds: certificateEndsOfZip(name, answers),
+    validUntil:
+      gravest.validUntil && (answers.flatMap(({ validUntil }) => validUntil ?? []).sort()[0] ?? null),
     warnings: answers.flatMap(({ warnings }) => warnings),
   };
 }
@@ -205,6 +211,7 @@ export function toFileAnswer(result: DocumentResult): FileAnswer {
     isConfirmed: result.isConfirmed,
     tsa: result.tsa,
     certificateEnds: utcOrNull(result.certificateEnds),
+    validUntil: utcOrNull(result.validUntil),
     taa: result.taa ? { ...result.taa } : null,
     knownAt: utcOrNull(dates.length === 0 ? null : dates.reduce(min)),
     warnings: result.warnings,

@@ -137,6 +137,7 @@ async function* judgeFiles(
   const { pools, visit, now, confirmed, from, until, geneses, demandsOutsideDate, withDetails } = context;
   const { folder, skippedFolders } = await layOutFiles(files);
   const examination = await examineDocuments({
+    ...context.certificateOptions,
     folder,
     evidence: new FileEvidence(pools, undefined, visit.finder),
     now,

@@ -14,6 +14,15 @@ export type ReadPublished = (
   options: { readonly signal: AbortSignal },
 ) => Promise<Response | Uint8Array | null> | Response | Uint8Array | null;
 
+/**
+ * Fetches the CRL at an HTTP address, as `fetch` does. The address is from a certificate that leads to one of your roots. Return the
+ * response, or the contents of the file. Throw if the server fails. Each check asks once for each address, so cache what you fetch.
+ */
+export type FetchCrl = (
+  address: string,
+  options: { readonly signal: AbortSignal },
+) => Promise<Response | Uint8Array | null> | Response | Uint8Array | null;
+
 /** A TAA that a `Verifier` trusts. */
 export interface TaaOptions {
   /** The TAA's genesis file. It may come from anybody, because the fingerprint decides. */
@@ -35,6 +44,10 @@ export interface VerifierSettings {
   readonly confirmed?: boolean | undefined;
   /** DER root certificates of outside time-stamping services. Demands an outside date, as `taactl check --tsa-roots` does. */
   readonly outsideDateRoots?: readonly Uint8Array[] | undefined;
+  /** Files with the root certificates of TSAs that no TAA audits, in PEM or DER. Their stamps can then be `valid`, as with `taactl check --roots`. */
+  readonly roots?: readonly Uint8Array[] | undefined;
+  /** With `roots`: fetches current CRLs, as `taactl check --fetch-crls` does. */
+  readonly fetchCrl?: FetchCrl | undefined;
   /** The total size of the files from `read` that stay in memory. The file that was used longest ago goes first, but its doubts stay. By default 256 MiB. */
   readonly cacheBytes?: number | undefined;
   /** The total size of one TAA's hourly lists that `addEvidence` takes. By default 256 MiB, or 20 hours of 100 tokens a second. */
@@ -49,5 +62,16 @@ export interface SeveralTaasOptions<Taa = TaaOptions> extends VerifierSettings {
   readonly taas: readonly Taa[];
 }
 
-export const taasOf = <Taa extends object>(options: Taa | SeveralTaasOptions<Taa>): readonly Taa[] =>
-  'taas' in options ? options.taas : [options];
+/** The options of a `Verifier` that trusts no TAA. Its best answer is `valid`. */
+export interface RootsOnlyOptions extends VerifierSettings {
+  readonly roots: readonly Uint8Array[];
+}
+
+export function taasOf<Taa extends object>(
+  options: Taa | SeveralTaasOptions<Taa> | RootsOnlyOptions,
+): readonly Taa[] {
+  if ('taas' in options) return options.taas;
+  // A TAA whose fingerprint is undefined by mistake must be refused, and not left out.
+  const isRootsOnly = 'roots' in options && !['genesis', 'fingerprint', 'read'].some((key) => key in options);
+  return isRootsOnly ? [] : [options as Taa];
+}

@@ -6,10 +6,13 @@
 import { nodeVerifier } from '#base/crypto.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { EvidenceFileRefusal } from '#evidence/coverage/file.js';
-import type { EvidenceKind } from '#evidence/file-kinds.js';
+import { looksLikeCborMap, type EvidenceKind } from '#evidence/file-kinds.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { explainRefusal } from '#evidence/messages/render.js';
+import { joinData, NO_DATA } from '#evidence/validity/validation-data.js';
 import { trustedTaa, type TrustedTaa } from '../documents/record.js';
+import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
+import { recogniseValidationData } from '../examination/validation-files.js';
 import { unarmoured } from '../examination/kinds.js';
 import {
   parseDate,
@@ -36,6 +39,7 @@ import {
   DEFAULT_BYTES,
   taasOf,
   type PublishedTaa,
+  type RootsOnlyOptions,
   type SeveralTaasOptions,
   type TaaOptions,
   type VerifierOptions,
@@ -46,10 +50,11 @@ import { PublishedFolder } from './published/folder.js';
 import { FolderVisit } from './published/visit.js';
 import { answerTime, type TimeAnswer, type TimeQuestion } from './time.js';
 import { requireNamedGenesis, withGenesis } from './trust.js';
+import { readCertificateOptions } from './certificates.js';
 
 /** What `Verifier.addEvidence` found in a file, or why it does not use the file. */
 export type AddedFile =
-  | { readonly ok: true; readonly kind: EvidenceKind }
+  | { readonly ok: true; readonly kind: EvidenceKind | 'validationData' }
   | {
       readonly ok: false;
       readonly code: EvidenceFileRefusal['code'] | 'TOO_MANY_LISTS';
@@ -71,15 +76,17 @@ export class Verifier {
   readonly #confirmed: boolean;
   readonly #demandsOutsideDate: boolean;
   readonly #maxListBytes: number;
+  #certificates: CertificateOptions;
   /** Never asked itself. Each check asks a fork, which has the present time of that check. */
   readonly #pools: TaaPools;
   /** Of the TAAs that have `read`, by their fingerprints. */
   readonly #folders = new Map<string, PublishedFolder>();
 
   /** @throws TrustError */
-  constructor(options: VerifierOptions | SeveralTaasOptions) {
+  constructor(options: VerifierOptions | SeveralTaasOptions | RootsOnlyOptions) {
     requireTaas(options);
     requireSettings(options);
+    this.#certificates = readCertificateOptions(options);
     const { confirmed = false, outsideDateRoots } = options;
     const taas = taasOf<TaaOptions>(options);
     for (const { genesis } of taas) requireBytes({ genesis });
@@ -114,12 +121,19 @@ export class Verifier {
   }
 
   /**
-   * Adds an evidence file, an hourly list, a proof file, a doubts file or a bracket for all later checks. A file may be added again.
+   * Adds an evidence file, an hourly list, a proof file, a doubts file, a bracket, a CRL or an X.509 certificate for all later checks.
+   * A file may be added again.
    * The verifier forgets no added file, and refuses hourly lists beyond `maxListBytes`. So give `read` to a verifier that runs for long,
    * or make a new verifier for each day's download.
    */
   addEvidence(file: Uint8Array): AddedFile {
     requireBytes({ file });
+    const data = looksLikeCborMap(file) ? null : recogniseValidationData(file, true);
+    if (data !== null) {
+      const validationData = joinData(this.#certificates.validationData ?? NO_DATA, data);
+      this.#certificates = { ...this.#certificates, validationData };
+      return { ok: true, kind: 'validationData' };
+    }
     const bytes = unarmoured(new Uint8Array(file), true);
     if (!this.#pools.hasRoomFor(bytes, this.#maxListBytes)) {
       const message = `the added hourly lists would exceed ${this.#maxListBytes} bytes; give the verifier read, so that it asks for the lists that it needs, or raise maxListBytes`;
@@ -189,7 +203,13 @@ export class Verifier {
   #contextAt(now: Date): DocumentContext {
     const present = parsePresent(now);
     const visit = new FolderVisit(this.#folders, present);
-    return { pools: this.#pools.forkAt(present), visit, now: present, confirmed: this.#confirmed };
+    return {
+      pools: this.#pools.forkAt(present),
+      visit,
+      now: present,
+      confirmed: this.#confirmed,
+      certificateOptions: this.#certificates,
+    };
   }
 }
 

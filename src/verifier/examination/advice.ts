@@ -38,6 +38,8 @@ export interface StepAdvice {
   /** From when on the TSA's evidence file covers the stamps; null if that time has passed. A proof file can be had earlier. */
   readonly publishedAt: TaiNs | null;
   readonly missingLists: readonly string[];
+  /** What is missing is the CRL of a CA, and no evidence of a TAA. */
+  readonly needsCrl?: true;
 }
 
 export type Advice = { readonly files: readonly string[] } & ({ readonly problem: FileProblem } | StepAdvice);
@@ -96,7 +98,23 @@ function problemOfEvidence({ isPartlyUsed, isUnreadable }: RefusedEvidence): Fil
   return isUnreadable === true ? 'evidenceUnreadable' : 'evidenceForeign';
 }
 
-export function stepsFor(documents: readonly DocumentResult[], now: TaiNs): readonly Advice[] {
+const needsCrl = ({ reasonCodes, next }: DocumentResult): boolean =>
+  (next === 'wait' || next === 'fetchEvidence') &&
+  (reasonCodes.includes('ADD_CRL') || reasonCodes.includes('ADD_CRL_AFTER'));
+
+export const stepsFor = (documents: readonly DocumentResult[], now: TaiNs): readonly Advice[] => [
+  ...listSteps(
+    documents.filter((one) => !needsCrl(one)),
+    now,
+  ),
+  ...listSteps(documents.filter(needsCrl), now).map((step) => ({
+    ...step,
+    publishedAt: null,
+    needsCrl: true as const,
+  })),
+];
+
+function listSteps(documents: readonly DocumentResult[], now: TaiNs): readonly (Advice & StepAdvice)[] {
   const steps = [...new Set(documents.map(({ next }) => next))].filter((next) => next !== 'none');
   return steps.sort(mostUrgentFirst).map((step) => {
     const own = documents.filter(({ next }) => next === step);

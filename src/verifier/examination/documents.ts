@@ -4,11 +4,13 @@
  */
 
 import { hexOf } from '#base/bytes.js';
-import type { TaiNs } from '#base/time/types.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { Judge, JudgeHints } from '#evidence/answer/token-verdict.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { joinData, NO_DATA } from '#evidence/validity/validation-data.js';
 import { checkFolder, type CheckedDocument, type CheckOptions } from '../documents/check.js';
 import { combineTaas, type TaaEvidence, type TokenEvidence } from '../documents/combine-taas.js';
 import { isAsked, type Folder } from '../documents/folder.js';
@@ -23,8 +25,10 @@ import { tokensIn } from '../documents/tokens.js';
 import type { IsUnfetched } from '../documents/unfetched.js';
 import type { FileEvidence, FilesOfTaa } from './file-evidence.js';
 import { sortFiles, type SortOptions } from './roles.js';
+import { CertificateJudge, type CertificateOptions } from '../documents/validity/certificate-judge.js';
 
-export interface DocumentsRequest extends CheckOptions, SortOptions {
+export interface DocumentsRequest
+  extends Omit<CheckOptions, 'certificates'>, SortOptions, CertificateOptions {
   readonly folder: Folder;
   /** The pools of the trusted TAAs, with whatever the reader has added to them. */
   readonly evidence: FileEvidence;
@@ -54,14 +58,32 @@ export interface DocumentsExamination extends Pick<TokenEvidence, 'partsFor'> {
 /** @throws only what `onProgress` throws */
 export async function examineDocuments(request: DocumentsRequest): Promise<DocumentsExamination> {
   const { evidence, withLog = (_taa: TaaPool, files: FilesOfTaa): TaaEvidence => files } = request;
-  const { folder, renamed, unread, summaries } = await sortFiles(request.folder, evidence, request);
+  const { folder, renamed, unread, summaries, validationData } = await sortFiles(
+    request.folder,
+    evidence,
+    request,
+  );
   evidence.expect(() => (request.findTokens ?? tokensIn)(folder));
-  const ofTaas = combineTaas(evidence.pools.all.map((taa) => withLog(taa, evidence.of(taa))));
+  const taas = evidence.pools.all.map((taa) => withLog(taa, evidence.of(taa)));
+  const ofTaas = combineTaas(taas);
+  const certificates = new CertificateJudge({
+    roots: request.roots,
+    fetchCrl: request.fetchCrl,
+    validationData: joinData(request.validationData ?? NO_DATA, validationData),
+    now: Number(posixNsFromTai(request.now, builtinLeapTable) / NS_PER_S),
+    taas,
+    isUnheard: (token) => request.isUnfetched?.([token], [], [token]) === true,
+  });
+  const options = {
+    ...request,
+    certificates,
+    acceptsUnaudited: request.acceptsUnaudited ?? taas.length === 0,
+  };
   const judge = request.isUnfetched === undefined ? ofTaas.judge : withFetchingHints(ofTaas.judge, evidence);
   /** The hexadecimal hash of each token, also of one that lies outside the period. */
   const tokens = new Set<string>();
   async function* documents(): AsyncGenerator<CheckedDocument, void> {
-    for await (const document of checkFolder(folder, judge, request, request.isUnfetched)) {
+    for await (const document of checkFolder(folder, judge, options, request.isUnfetched)) {
       for (const { token } of document.stamps) tokens.add(hexOf(tokenHash(token)));
       yield document;
     }
@@ -77,6 +99,7 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
       // The proofs beside a named document were read only in search of its own.
       strayProofs: namesOf(folder.evidence.filter(isAsked)).filter((name) => stray.has(name)),
       unreadEvidence: namesOf(unread),
+      ...(request.roots && { roots: request.roots.map(({ subjectName }) => subjectName.label) }),
     };
   };
   return { folder, summaries, partsFor: ofTaas.partsFor, documents: documents(), roles };

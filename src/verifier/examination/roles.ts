@@ -3,7 +3,8 @@
  *
  * 1. A PDF, a file that a token matches or is named after, and the file that the caller calls the document, are documents.
  * 2. A file that is named like evidence is evidence. If it does not verify, it is set aside.
- * 3. Any other file is evidence only if the whole file is, and a trusted TAA has signed it.
+ * 3. Any other file is evidence only if the whole file is, and a trusted TAA has signed it. X.509 certificates, CRLs and OCSP responses
+ *    need no TAA.
  * 4. A file that is named like a genesis, and is not that of a trusted TAA, is set aside.
  *
  * Invariant: no choice of a name or of contents takes a stamped document out of the check. A document whose contents verify as evidence
@@ -15,6 +16,7 @@ import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import { evidenceKinds } from '#evidence/file-kinds.js';
 import { GenesisError } from '#evidence/genesis.js';
+import { hasRevocationData, joinData, type ValidationData } from '#evidence/validity/validation-data.js';
 import type { CheckOptions } from '../documents/check.js';
 import { isAsked, type Folder } from '../documents/folder.js';
 import { recall } from '../documents/memory.js';
@@ -25,6 +27,7 @@ import { hasPdfHeader } from '../documents/pdf/stamps.js';
 import { readBetween, withOpenFile, type DocumentFile } from '../documents/source.js';
 import type { FileEvidence } from './file-evidence.js';
 import { mayBeEvidence, recognise, type Recognised } from './kinds.js';
+import { isValidationName, readValidationFiles } from './validation-files.js';
 
 /** Enough for the beginning of a PEM block in UTF-16, after some empty lines. */
 const HEAD_BYTES = 128;
@@ -38,6 +41,8 @@ export interface SortedFiles {
   readonly unread: readonly DocumentFile[];
   /** What the evidence files among them cover. */
   readonly summaries: readonly EvidenceSummary[];
+  /** Of the loose certificates, CRLs and OCSP responses. */
+  readonly validationData: ValidationData;
 }
 
 export interface SortOptions extends Pick<CheckOptions, 'onProgress'> {
@@ -63,8 +68,14 @@ export async function sortFiles(
   for (const file of isTrusted ? folder.evidence : []) await add(file);
 
   const claimed = claimedDocuments(folder, pairs);
-  const renamed: DocumentFile[] = [];
-  const unknown = filesOfUnknownRole(folder, pairs).filter((one) => one !== document);
+  const loose = await readValidationFiles(
+    mayBeValidationData(folder, pairs).filter((one) => one !== document),
+  );
+  // A certificate that merely lies nearby, such as the reader's own for TLS, is not worth a line.
+  const renamed = [...loose]
+    .filter(([file, data]) => !pairs.links.has(file) && (isAsked(file) || hasRevocationData(data)))
+    .map(([file]) => file);
+  const unknown = filesOfUnknownRole(folder, pairs).filter((one) => one !== document && !loose.has(one));
   for (const file of unknown) {
     const found = await recogniseEvidenceIn(file);
     if (found === null) continue;
@@ -88,6 +99,7 @@ export async function sortFiles(
     renamed,
     unread,
     summaries,
+    validationData: joinData(...loose.values()),
   };
 }
 
@@ -139,6 +151,15 @@ function filesOfUnknownRole({ files, evidence, zips }: Folder, pairs: Pairs): re
       !pairs.stampFiles.has(file) &&
       !isPdfName(file.name) &&
       !isMatched(file),
+  );
+}
+
+/** A file that is named like such data counts beside a named document too, as a proof file does. The files of ZIP files come last. */
+function mayBeValidationData(folder: Folder, pairs: Pairs): readonly DocumentFile[] {
+  const named = folder.files.filter((file) => isValidationName(file.name, !isAsked(file)));
+  const isPacked = (file: DocumentFile): number => Number(folder.containers.has(file));
+  return [...new Set([...named, ...filesOfUnknownRole(folder, pairs)])].sort(
+    (a, b) => isPacked(a) - isPacked(b),
   );
 }
 

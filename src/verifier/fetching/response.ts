@@ -32,7 +32,8 @@ export async function readResponse(name: string, response: Response): Promise<Re
   }
 }
 
-function readBody(body: ReadableStream<Uint8Array>, maxBytes: number): Promise<Uint8Array> {
+/** Stops just beyond `maxBytes`. */
+export function readBody(body: ReadableStream<Uint8Array>, maxBytes: number): Promise<Uint8Array> {
   return unlessStalled(async (signal, onData) => {
     const reader = body.getReader();
     const stop = (): void => void reader.cancel().catch(() => undefined);

@@ -58,6 +58,14 @@ export const checkWords = {
     'A document is then dated by its earliest stamp with a plain Yes. “Yes, by audits” is not enough.',
     '「はい（監査による）」などは採用せず、最も早い確認済みのタイムスタンプを文書の日付とします。',
   ),
+  roots: bilingual(
+    'Roots of TSAs without a TAA (optional)',
+    'TAA の時刻監査がない TSA のルート証明書（任意）',
+  ),
+  rootsHint: bilingual(
+    'Choose root certificates that you trust, not the sender’s. A stamp under them can be “Valid, clock not audited”. Add the CAs’ current revocation lists (.crl) with your documents.',
+    '提供者から受け取ったものではなく、自分が信頼するルート証明書を選択します。その配下のタイムスタンプは「有効（時刻監査なし）」と判定できます。認証局の最新の失効リスト（.crl）は、文書と一緒に追加してください。',
+  ),
   outside: bilingual('Demand an outside date (optional)', '外部による日付の証明を要求（任意）'),
   outsideHint: bilingual(
     'Choose the root certificates of the TAA’s outside time-stamping services, not those of the documents’ TSA. A Yes then needs their time-stamp within two days.',

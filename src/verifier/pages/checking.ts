@@ -20,6 +20,7 @@ import { FileEvidence, type ListFinder } from '../examination/file-evidence.js';
 import type { PageFile } from './given-files.js';
 import { genesesIn, type BuiltIn } from './outcome.js';
 import { foreignGeneses, type TrustedGenesis } from './trust.js';
+import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
 
 export interface OpenedPage {
   readonly trusted: readonly VerifiedGenesis[];
@@ -46,6 +47,7 @@ export interface PageCheck
   extends
     Pick<Circumstances, 'checkedAt' | 'from' | 'until'>,
     PoolOptions,
+    CertificateOptions,
     Pick<CheckOptions, 'confirmed' | 'onProgress'>,
     Pick<OpenedPage, 'pools'> {
   readonly files: readonly PageFile[];

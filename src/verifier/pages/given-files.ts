@@ -5,6 +5,8 @@ import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import { looksLikeCborMap } from '#evidence/file-kinds.js';
 import { openEnvelope } from '#evidence/token/envelope.js';
 import { tokenFaults, type TokenFault } from '#evidence/token/faults.js';
+import { readValidationFile } from '#evidence/validity/containers.js';
+import { joinData, NO_DATA } from '#evidence/validity/validation-data.js';
 import { openFolder } from '../documents/folder.js';
 import { recall } from '../documents/memory.js';
 import { baseName, isEvidenceName, isPdfName, kindByName } from '../documents/names.js';
@@ -20,6 +22,8 @@ import { rootsIn, recognise, recogniseSupporting } from '../examination/kinds.js
 import { claimedDocuments } from '../examination/roles.js';
 import { mayBeDocument, findSubject, type FileKind, type GivenFile } from './outcome.js';
 import { isStatusFile } from './status.js';
+import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
+import { isValidationName, recogniseValidationData } from '../examination/validation-files.js';
 
 /** The same limit as `taactl` sets for a genesis and for a token. */
 const MAX_FILE_BYTES = 10_000_000;
@@ -48,6 +52,8 @@ export const recogniseOnPage = (file: Uint8Array): GivenFile => recogniseNamed('
 function recogniseNamed(name: string, file: Uint8Array): GivenFile {
   if (isEvidenceName(name)) return recogniseSupporting(file);
   if (file.length <= MAX_STATUS_BYTES && isStatusFile(file)) return { kind: 'status', bytes: file };
+  const data = looksLikeCborMap(file) ? null : recogniseValidationData(file, isValidationName(name));
+  if (data?.certificates.length === 0) return withoutBytes('revocation');
   const found = recognise(file, kindByName(name) !== null || /\.(p7m|anchors)$/i.test(name));
   const opened = found.kind === 'token' ? openEnvelope(file) : null;
   return opened !== null && 'fault' in opened && ofDocuments.includes(opened)
@@ -82,7 +88,7 @@ export async function withClaimedDocuments(files: readonly PageFile[]): Promise<
   // The check of documents sorts the files itself.
   if (findSubject({ files }) === 'documents') return files;
   // People name the certificate and the roots of a token after that token.
-  const sorted = files.filter(({ kind }) => kind !== 'certificate' && kind !== 'roots');
+  const sorted = files.filter(({ kind }) => !['certificate', 'roots', 'revocation'].includes(kind));
   const folder = await openFolder(sorted);
   const claimed = claimedDocuments(folder, await pairFolder(folder));
   return files.map((file) => (claimed.has(file) ? { ...file, kind: 'document' } : file));
@@ -109,4 +115,16 @@ export async function findPrintedCertificate(
 export async function readRoots(files: readonly DocumentFile[]): Promise<readonly Uint8Array[]> {
   const read = await Promise.all(files.map(readGivenFile));
   return read.every(({ kind }) => kind === 'roots') ? read.flatMap(({ bytes }) => rootsIn(bytes)) : [];
+}
+
+/** What the files give that were chosen as the roots of TSAs. No roots if one of them has no certificate, so that no file is silently ignored. */
+export async function readTrustedRoots(files: readonly DocumentFile[]): Promise<CertificateOptions> {
+  const readAll = async (source: ByteSource) =>
+    source.size > MAX_FILE_BYTES ? NO_DATA : readValidationFile(await source.read(0, source.size));
+  const read = await Promise.all(
+    files.map(async (file) => (await unlessUnreadable(withOpenFile(file, readAll))) ?? NO_DATA),
+  );
+  const validationData = joinData(...read);
+  const isWhole = read.every(({ certificates }) => certificates.length > 0);
+  return { roots: isWhole ? validationData.certificates : [], validationData };
 }

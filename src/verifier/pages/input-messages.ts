@@ -14,7 +14,8 @@ export const kindWords: Readonly<Record<FileKind, Bilingual>> = {
   lists: bilingual('Lists of tokens', 'トークンの一覧'),
   document: bilingual('Document', '文書'),
   anchors: bilingual('Anchors file', 'アンカーファイル'),
-  roots: bilingual('Root certificates', 'ルート証明書'),
+  roots: bilingual('X.509 certificates', 'X.509 証明書'),
+  revocation: bilingual('Revocation data', '失効情報'),
   certificate: bilingual('Certificate', '時刻差証明書'),
   token: bilingual('Time-stamp token', 'タイムスタンプトークン'),
   status: bilingual('Status of a TAA', 'TAA の稼働状況'),
@@ -29,8 +30,8 @@ export const inputProblemMessages: Readonly<
   readableRoots: [
     bilingual('The file of roots holds no certificate', 'ルート証明書のファイルに証明書がありません'),
     bilingual(
-      'For an outside date, choose the root certificates of the outside time-stamping services, in PEM or DER.',
-      '外部による日付の証明には、外部のタイムスタンプサービスのルート証明書（PEM または DER）を選択してください。',
+      'Under “More options”, choose only files with root certificates, in PEM or DER. Add a revocation list like a document.',
+      '「詳細設定」では、ルート証明書のファイル（PEM または DER）だけを選択してください。失効リストは、文書と同じように追加します。',
     ),
   ],
   proofForOutsideDate: [

@@ -42,10 +42,13 @@ import {
   type TrustedGeneses,
   type TrustedGenesis,
 } from './trust.js';
+import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
 
 export type FileKind =
   | RecognisedKind
   | 'status'
+  /** CRLs or OCSP responses. */
+  | 'revocation'
   /** A PDF, a ZIP file, a signature, a file in a folder, or a file that a token claims. */
   | 'document'
   | 'tooLarge'
@@ -71,7 +74,7 @@ export interface BuiltIn {
 export const genesesIn = (builtIn: BuiltIn | undefined): readonly Uint8Array[] =>
   [builtIn?.genesis ?? []].flat();
 
-export interface VerifyRequest extends PoolOptions, Pick<CheckOptions, 'confirmed'> {
+export interface VerifyRequest extends PoolOptions, CertificateOptions, Pick<CheckOptions, 'confirmed'> {
   readonly builtIn?: BuiltIn;
   readonly files: readonly GivenFile[];
   /** The evidence files that the page has fetched. */
@@ -180,10 +183,13 @@ export const mayBeDocument = (file: GivenFile): boolean =>
 export function findSubject({
   files,
   builtIn,
-}: Pick<VerifyRequest, 'files' | 'builtIn'>): 'documents' | 'token' | 'audits' {
+  roots,
+}: Pick<VerifyRequest, 'files' | 'builtIn' | 'roots'>): 'documents' | 'token' | 'audits' {
   const hasProof = hasKind(files, 'proof', 'evidence') || builtIn?.evidence !== undefined;
   // Only the check of documents gives each of several tokens a row, and only that check fetches evidence.
-  const isAboutTokens = ofKind(files, 'token').length > (builtIn?.isOfFolder === true ? 0 : 1);
+  // It is also the only one that judges certificates.
+  const needsCheck = builtIn?.isOfFolder === true || roots !== undefined || hasKind(files, 'revocation');
+  const isAboutTokens = ofKind(files, 'token').length > (needsCheck ? 0 : 1);
   const isAboutDocuments =
     hasKind(files, 'document') ||
     (files.some(mayBeDocument) && (hasKind(files, 'token') || !hasAudits(files))) ||
@@ -221,7 +227,7 @@ function withConfirmation(outcome: VerifyOutcome): VerifyOutcome {
 
 function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   const { files, printed } = request;
-  if (request.outsideDateRoots?.length === 0) return lacking('readableRoots');
+  if (request.outsideDateRoots?.length === 0 || request.roots?.length === 0) return lacking('readableRoots');
   if (printed != null) return examinePrinted(request, printed, now);
   const subject = findSubject(request);
   if (subject === 'documents') {

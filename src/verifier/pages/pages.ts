@@ -108,6 +108,7 @@ ${fetching ? `<section id="lists" hidden><button data-words="${fetching.button}"
 ${genesesIn({ genesis }).length === 0 ? `<div id="trust">${textField('published')}<button data-words="verify"></button></div>` : ''}</div>
 <details><summary data-words="options"></summary><div class="fields">${dayField('from')}${dayField('until')}
 <div><label><input id="confirmed" type="checkbox" aria-describedby="confirmed-hint"><span data-words="confirmed"></span></label><small id="confirmed-hint" data-words="confirmedHint"></small></div>
+<div><label for="roots" data-words="roots"></label><input id="roots" type="file" multiple aria-describedby="roots-hint"><small id="roots-hint" data-words="rootsHint"></small></div>
 <div><label for="outside" data-words="outside"></label><input id="outside" type="file" multiple aria-describedby="outside-hint"><small id="outside-hint" data-words="outsideHint"></small></div></div></details>
 </form>
 <div id="result" hidden><p class="actions"><span id="paging"><button id="previous" data-words="previous"></button> <button id="next" data-words="next"></button></span> <button id="print" data-words="print"></button> <button id="save" data-words="save"></button></p><div id="report"></div></div>

@@ -35,6 +35,7 @@ const values = {
   absent: ['d-2'],
   taa: 'other-taa',
   signer: 'Outside TSA',
+  revocation: 'keyCompromise',
   answer: 'yesByAudits',
   basis: 'gate',
   contradiction: { doubt: 7 },

@@ -106,6 +106,8 @@ export async function withEvidence(
     const found = await withoutSources();
     const { refusedEvidence, unreadEvidence } = found.examination.roles();
     if (found.hasFiles || refusedEvidence.size > 0) return work(found);
+    if (request.roots !== undefined && pinned.length + unreadEvidence.length === 0 && !flags.saveProof)
+      return work({ ...found, hasGenesis: false });
     return withoutEvidence(
       found,
       unreadEvidence.length > 0

@@ -100,3 +100,9 @@ export const noGenesisWith = (fingerprint: string, enclosed: readonly string[]):
   enclosed.length === 0
     ? `no genesis here has the fingerprint ${fingerprint}; get that file from the TAA, and give it with --genesis`
     : `${enclosed.join(', ')} does not have the fingerprint ${fingerprint}; check that value, or get the genesis from the TAA and give it with --genesis`;
+
+/** Whether the reader expects answers of a TAA: by a genesis, a fingerprint, a copy of a log or a cluster. Evidence files need one of these. */
+export const namesTaa = (flags: GenesisFlags, session: Session, { geneses, missing }: NamedTaas): boolean =>
+  geneses.length + missing.length > 0 ||
+  flags.dataDir !== undefined ||
+  resolveFlags(globalFlagsOf(flags), session).endpoints !== undefined;

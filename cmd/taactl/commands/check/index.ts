@@ -12,8 +12,9 @@ import { fileLanguage, languageOption, terminalLanguage } from '../../cli/langua
 import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
 import { dataCacheFolder } from '../../code-cache.js';
+import { openCertificateSources } from './certificates.js';
 import { withEvidence } from './evidence.js';
-import { findNamedTaas, isAddress } from './geneses.js';
+import { findNamedTaas, isAddress, namesTaa } from './geneses.js';
 import { exitCodeOfCheck, printReport, progressPrinter } from './output.js';
 import { savingProofs, type SavedProof } from './proofs.js';
 import { requireCsvPath, requireReportPath, writeCsv, writeReport } from './result-files.js';
@@ -23,9 +24,10 @@ export const checkCommand = command(
   {
     summary: 'Check time-stamped PDFs and other documents, and the clock of their TSA',
     details:
-      "It says whether each document is unchanged and since when, and whether the TSA's clock was right. Give the address at which the TAA publishes its evidence, and the TAA's fingerprint. The evidence can also come from the cluster, or offline from the proof files beside the documents, --evidence or --data-dir. For documents of several TAAs, name each TAA.",
+      "It says whether each document is unchanged and since when, and whether the TSA's clock was right. Give the address at which the TAA publishes its evidence, and the TAA's fingerprint. The evidence can also come from the cluster, or offline from the proof files beside the documents, --evidence or --data-dir. For documents of several TAAs, name each TAA. For TSAs that no TAA audits, give --roots.",
     examples: [
       'taactl check invoices --evidence https://taa.example.jp/evidence/ --genesis-hash FINGERPRINT',
+      'taactl check invoices --roots roots.pem --fetch-crls',
       'taactl check contract.pdf --genesis genesis',
       'taactl check contract.pdf --genesis genesis --details --report contract.html',
       'taactl check invoices --save-proof --report report.html',
@@ -76,10 +78,25 @@ export const checkCommand = command(
       })
       .option('evidence', {
         ...optionalStrings(
-          "fetch the evidence from this address of a TAA's published folder, or take it from this copy of such a folder, evidence file, proof file, doubts file or bracket; may be given again",
+          "fetch the evidence from this address of a TAA's published folder, or take it from this copy of such a folder, evidence file, proof file, doubts file or bracket, or take this CRL or X.509 certificate; may be given again",
         ),
         nargs: 1,
       })
+      .option('roots', {
+        ...optionalStrings(
+          'trust the TSAs under these root certificates, so that a stamp without a TAA can be "Valid, clock not audited"; may be given again. For an outside date, use --tsa-roots',
+        ),
+        nargs: 1,
+      })
+      .option(
+        'fetch-crls',
+        flag('fetch current CRLs from the addresses in the certificates that lead to --roots'),
+      )
+      .option(
+        'allow-private-addresses',
+        flag('let --fetch-crls also ask loopback, link-local and private addresses'),
+      )
+      .option('accept-unaudited', flag('exit with 0 for a Valid stamp, although you have named a TAA'))
       .option(
         'confirmed',
         flag('date each document by its earliest confirmed stamp, and exit with 6 if it has none'),
@@ -87,7 +104,7 @@ export const checkCommand = command(
       .option(
         'tsa-roots',
         optionalString(
-          "demand that an outside time-stamping service under these root certificates saw each token's record within two days; not the roots of the documents' own TSA",
+          "demand that an outside time-stamping service under these root certificates saw each token's record within two days; for the roots of the documents' own TSAs, use --roots",
         ),
       )
       .option(
@@ -130,9 +147,14 @@ export const checkCommand = command(
     const named = await findNamedTaas(flags, session, files.filter(isAsked));
     // The files that flags name may lie among the documents, and need no stamp.
     const ofFlags = new Set(
-      [...named.paths, report, csvFile, flags.tsaRoots, ...(flags.evidence ?? [])].map(
-        (path) => path && resolve(path),
-      ),
+      [
+        ...named.paths,
+        report,
+        csvFile,
+        flags.tsaRoots,
+        ...(flags.roots ?? []),
+        ...(flags.evidence ?? []),
+      ].map((path) => path && resolve(path)),
     );
     for (const path of paths) ofFlags.delete(resolve(path));
     const folder = await openFolder(
@@ -142,7 +164,11 @@ export const checkCommand = command(
           : file,
       ),
     );
+    const certificates = await openCertificateSources(flags, session, checkedAt);
+    const acceptsUnaudited = flags.acceptUnaudited || !namesTaa(flags, session, named);
     const request = {
+      ...certificates.options,
+      acceptsUnaudited,
       folder,
       from,
       until,
@@ -159,43 +185,50 @@ export const checkCommand = command(
             await import('./published.js')
           ).PublishedSources.open(addresses, named, { session, language, now: checkedAt });
     const pinned = published?.geneses ?? named.geneses;
-    await withEvidence(flags, session, { pinned, published }, request, async (evidence) => {
-      const { examination, geneses } = evidence;
-      const proofs: SavedProof[] = [];
-      let checked = examination.documents;
-      if (flags.saveProof && 'partsFor' in evidence)
-        checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
-      const details = flags.details
-        ? new (await import('./details.js')).CheckDetails(flags, evidence, folder)
-        : null;
-      if (details !== null) checked = details.collect(checked);
-      const circumstances = {
-        checkedAt,
-        from,
-        until,
-        geneses,
-        skippedFolders,
-        demandsOutsideDate: flags.tsaRoots !== undefined,
-        demandsConfirmed: confirmed,
-      };
-      const recorded = await recordExamination(examination, circumstances, checked);
-      const record = { ...recorded, servedLists: published?.servedLists };
-      const result = {
-        ...record,
-        fileCount: files.filter(isAsked).length,
-        proofs,
-        fetchFailures: published?.failures,
-        fetchWarnings: published?.warnings,
-      };
-      published?.warn(session, record);
-      printReport(session, csv ? 'csv' : output, language, result);
-      details?.print(session, record, language);
-      if (report !== undefined)
-        await writeReport(report, { ...record, details: details?.ofDocuments }, fileLanguage(flags));
-      if (csvFile !== undefined) await writeCsv(csvFile, record, fileLanguage(flags));
-      if (evidence.failure !== null) throw evidence.failure;
-      session.exitCode = exitCodeOfCheck(result, flags.final);
-    }).finally(() => {
+    await withEvidence(
+      { ...flags, evidence: certificates.otherEvidence },
+      session,
+      { pinned, published },
+      request,
+      async (evidence) => {
+        const { examination, geneses } = evidence;
+        const proofs: SavedProof[] = [];
+        let checked = examination.documents;
+        if (flags.saveProof && 'partsFor' in evidence)
+          checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
+        const details = flags.details
+          ? new (await import('./details.js')).CheckDetails(flags, evidence, folder)
+          : null;
+        if (details !== null) checked = details.collect(checked);
+        const circumstances = {
+          checkedAt,
+          from,
+          until,
+          geneses,
+          skippedFolders,
+          demandsOutsideDate: flags.tsaRoots !== undefined,
+          demandsConfirmed: confirmed,
+        };
+        const recorded = await recordExamination(examination, circumstances, checked);
+        const record = { ...recorded, servedLists: published?.servedLists };
+        const result = {
+          ...record,
+          fileCount: files.filter(isAsked).length,
+          proofs,
+          fetchFailures: published?.failures,
+          fetchWarnings: published?.warnings,
+        };
+        published?.warn(session, record);
+        certificates.warn();
+        printReport(session, csv ? 'csv' : output, language, result);
+        details?.print(session, record, language);
+        if (report !== undefined)
+          await writeReport(report, { ...record, details: details?.ofDocuments }, fileLanguage(flags));
+        if (csvFile !== undefined) await writeCsv(csvFile, record, fileLanguage(flags));
+        if (evidence.failure !== null) throw evidence.failure;
+        session.exitCode = exitCodeOfCheck(result, flags.final, acceptsUnaudited && !confirmed);
+      },
+    ).finally(() => {
       published?.close();
       // Back to the default, for whatever else runs in this process.
       setFlagsFromString('--semi-space-growth-factor=2');

@@ -67,11 +67,22 @@ export function printReport(
   }
 }
 
-/** @param isFinalNeeded whether every provisional result fails, and not only an overdue one */
-export function exitCodeOfCheck(report: CheckReport, isFinalNeeded: boolean): Session['exitCode'] {
+/**
+ * @param isFinalNeeded whether every provisional result fails, and not only an overdue one
+ * @param acceptsValid whether Valid is as good as a provisional answer
+ */
+export function exitCodeOfCheck(
+  report: CheckReport,
+  isFinalNeeded: boolean,
+  acceptsValid = false,
+): Session['exitCode'] {
   const { documents, proofs } = report;
   const isOverdue = documents.some(({ overdue }) => overdue !== null);
-  const code = exitCodeOfResult(sumUpCheck(report), isFinalNeeded || isOverdue);
+  const result = sumUpCheck(report);
+  const code = exitCodeOfResult(
+    result === 'unaudited' && acceptsValid ? 'provisional' : result,
+    isFinalNeeded || isOverdue,
+  );
   const lacksProof = proofs.some(({ failure }) => failure !== null);
   return code === exitCodes.ok && lacksProof ? exitCodes.notFullyChecked : code;
 }
@@ -93,7 +104,7 @@ function summaryOf(report: CheckReport): readonly Bilingual[] {
 function caveatsOf(report: CheckReport): readonly Bilingual[] {
   const genesis = report.geneses.find(({ pinned }) => !pinned);
   return [
-    notJudgedNote,
+    notJudgedNote(report.documents),
     laboratoryLine(report),
     genesis
       ? bilingual(
@@ -160,7 +171,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     geneses,
     demandsOutsideDate: report.demandsOutsideDate === true,
     demandsConfirmed: report.demandsConfirmed === true,
-    note: notJudgedNote[language],
+    note: notJudgedNote(documents)[language],
     rows: rows.map((row) => ({
       ...row,
       closed: row.closed && closingJson(row.closed),
@@ -169,6 +180,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
       time: utcOrNull(row.time),
       knownAt: utcOrNull(row.knownAt),
       certificateEnds: utcOrNull(row.certificateEnds),
+      validUntil: utcOrNull(row.validUntil),
       recordedAt: utcOrNull(row.recordedAt),
       askAgainAt: utcOrNull(row.askAgainAt),
       wrongClockReportedAt: utcOrNull(row.wrongClockReportedAt),
@@ -185,6 +197,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
       time: utcOrNull(result.time),
       askAgainAt: utcOrNull(result.askAgainAt),
       certificateEnds: utcOrNull(result.certificateEnds),
+      validUntil: utcOrNull(result.validUntil),
       isCertificateExpired: isExpired(result, checkedAt),
       reason: result.reason[language],
       warnings: result.warnings.map(({ code, text }) => ({ code, text: text[language] })),

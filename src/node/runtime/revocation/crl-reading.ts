@@ -92,7 +92,9 @@ async function downloadFile(
     variables: process.env,
     userAgent: 'taad',
   });
-  return 'failure' in file ? `${oneLine(url.href)}: ${file.failure}` : readValidationFile(file.bytes);
+  return 'failure' in file
+    ? `${oneLine(url.href)}: ${file.failure}`
+    : readValidationFile(file.bytes ?? new Uint8Array(0));
 }
 
 async function askCa(

@@ -17,12 +17,15 @@ export interface PublicFileOptions {
   readonly privateSetting: string;
   readonly variables: EnvironmentVariables;
   readonly userAgent: string;
-  /** For the whole download. */
-  readonly timeoutMs?: number;
+  /** That of a copy, for a conditional request. */
+  readonly etag?: string | undefined;
 }
 
-export type PublicFile = { readonly bytes: Uint8Array } | { readonly failure: string };
+export type PublicFile =
+  /** `bytes` is null if the file still has the given ETag. */
+  { readonly bytes: Uint8Array | null; readonly etag?: string } | { readonly failure: string };
 
+/** For the whole download. */
 const TIMEOUT_MS = 60_000;
 /** CAs move their files to content networks. */
 const MAX_REDIRECTIONS = 3;
@@ -51,7 +54,7 @@ export function parseWebAddress(text: string, base?: URL): URL | null {
 
 /** Never rejects. */
 export async function getPublicFile(address: URL, options: PublicFileOptions): Promise<PublicFile> {
-  const { maxBytes, allowsPrivate, variables, userAgent, timeoutMs = TIMEOUT_MS } = options;
+  const { maxBytes, allowsPrivate, variables, userAgent, etag } = options;
   const notPublic = (host: string): Error =>
     new Error(`${host} is not a public address; if it is your own CA's, use ${options.privateSetting}`);
   const checkAddress = (ip: string): void => {
@@ -59,9 +62,14 @@ export async function getPublicFile(address: URL, options: PublicFileOptions): P
   };
   const request = {
     method: 'GET',
-    headers: { 'User-Agent': userAgent, 'Accept-Encoding': 'identity', 'Cache-Control': 'no-cache' },
+    headers: {
+      'User-Agent': userAgent,
+      'Accept-Encoding': 'identity',
+      'Cache-Control': 'no-cache',
+      ...(etag !== undefined && { 'If-None-Match': etag }),
+    },
     maxResponseBytes: maxBytes + 1,
-    signal: AbortSignal.timeout(timeoutMs),
+    signal: AbortSignal.timeout(TIMEOUT_MS),
     variables,
     checkAddress,
   } as const;
@@ -75,7 +83,8 @@ export async function getPublicFile(address: URL, options: PublicFileOptions): P
       const { status, headers, body } = await httpExchange(url, request);
       if (status === 200 && body.length > maxBytes)
         return { failure: `the file is larger than ${maxBytes} bytes` };
-      if (status === 200) return { bytes: body };
+      if (status === 200) return { bytes: body, ...(headers.etag !== undefined && { etag: headers.etag }) };
+      if (status === 304 && etag !== undefined) return { bytes: null };
       const isRedirected = status >= 300 && status < 400 && headers.location !== undefined;
       const next = isRedirected ? parseWebAddress(headers.location ?? '', url) : null;
       if (next === null) return { failure: `the server answers HTTP ${status}` };

@@ -67,7 +67,7 @@ const columns: readonly Column[] = [
     'Caveats',
     '注意事項',
     (_row, result, record) =>
-      joinSentences(unfetchedLine({ documents: [result] }), laboratoryLine(record), notJudgedNote),
+      joinSentences(unfetchedLine({ documents: [result] }), laboratoryLine(record), notJudgedNote([result])),
   ],
   ['Result of the document', '文書の総合判定', (_, { answer }) => resultWord(answer)],
   ['Warning', '警告', (_, result) => result.warningsText],

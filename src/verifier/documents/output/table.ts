@@ -33,6 +33,7 @@ export const headwords: Readonly<Record<Shown<RowAnswer>, readonly [AnswerWords[
   yesByAudits: answers.yesByAudits,
   yesWithoutInterlock: answers.yesWithoutInterlock,
   provisional: answers.provisional,
+  valid: ['doubt', bilingual('Valid, clock not audited', '有効（時刻監査なし）')],
   noStamp: ['doubt', bilingual('No stamp', 'タイムスタンプなし')],
   noEvidence: ['doubt', bilingual('No evidence', '証拠なし')],
   notShown: answers.notShown,
@@ -68,11 +69,19 @@ export const columnTitles: readonly Bilingual[] = [
   bilingual('Reason', '理由'),
 ];
 
-/** The sentence for a table of results that says what a check does not judge. */
-export const notJudgedNote = bilingual(
-  'Not judged: who signed, whether the TSA is accredited, and whether a certificate was revoked.',
-  '署名者が誰であるか、TSA が認定を受けているか、証明書が失効していないかは判定しません。',
-);
+/** The sentence that says what a check has not judged about these documents. */
+export function notJudgedNote(documents: readonly Pick<DocumentResult, 'rows'>[]): Bilingual {
+  const stamps = documents.flatMap(({ rows }) => rows).filter(({ clock }) => clock !== null);
+  if (stamps.length > 0 && stamps.every(({ isRevocationJudged }) => isRevocationJudged))
+    return bilingual(
+      'Not judged: who signed, and whether the TSA is accredited.',
+      '署名者が誰であるか、TSA が認定を受けているかは判定しません。',
+    );
+  return bilingual(
+    'Not judged: who signed, whether the TSA is accredited, and whether a certificate was revoked.',
+    '署名者が誰であるか、TSA が認定を受けているか、証明書が失効していないかは判定しません。',
+  );
+}
 
 export const timeText = (time: TaiNs): Bilingual => wholeSecond(time, builtinLeapTable);
 

@@ -8,6 +8,7 @@ import { PdfError } from './errors.js';
 import { PdfFile } from './file.js';
 import { isDictionary, isString, latin1, visitValues, type Entry } from './objects.js';
 import { Revision } from './revision.js';
+import { readSecurityStore } from './security-store.js';
 
 export interface HiddenStamps {
   /** The `/Contents` of the signatures in object streams, where an editor puts them when it saves the file anew. */
@@ -16,9 +17,11 @@ export interface HiddenStamps {
   readonly usageRights: Uint8Array | null;
   /** Says which part was not opened. */
   readonly unopened: Fault | null;
+  /** The items of the document security store. */
+  readonly store?: readonly Uint8Array[];
 }
 
-const HIDING_PLACES = /\/(ObjStm|EmbeddedFile|FileAttachment|AF\b|UR3)/;
+const HIDING_PLACES = /\/(ObjStm|EmbeddedFile|FileAttachment|AF\b|UR3|DSS)/;
 /** A name may spell a letter as #42. This pattern is tried only at each #, which is much rarer than a slash. */
 const ESCAPE_IN_NAME = /(?<=\/[A-Za-z]{0,13})#[4-7]/y;
 
@@ -54,6 +57,7 @@ export async function findHiddenStamps(source: ByteSource): Promise<HiddenStamps
       signatures,
       usageRights: contentsOf(await revision.resolve(permissions.get('UR3'))),
       unopened: unopenedAttachments[await attachmentsOf(revision, catalog)],
+      ...(catalog.has('DSS') && { store: await readSecurityStore(revision, catalog) }),
     };
   } catch (error) {
     if (!(error instanceof PdfError)) throw error;

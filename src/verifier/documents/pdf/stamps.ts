@@ -19,7 +19,7 @@ import { LimitError, MAX_CONTENTS_DIGITS, requireFewSignatures } from '../limits
 import { outcomeOfError, outcomes } from '../outcomes.js';
 import { readSignedData } from '../signatures/signed-data.js';
 import { CHUNK_BYTES, Content, readBetween, sliceOf, type ByteSource } from '../source.js';
-import { compareDigest, examineToken, isFinding, type Found, type Subject } from '../stamp.js';
+import { compareDigest, examineToken, isFinding, withCarried, type Found, type Subject } from '../stamp.js';
 
 interface ByteRange {
   /** Where the key stands in the file. */
@@ -39,7 +39,7 @@ export const hasPdfHeader = async (source: ByteSource, at = 0): Promise<boolean>
 /** @param headerAt where `%PDF-` stands @throws LimitError, ReadError */
 export async function examinePdf(source: ByteSource, headerAt: number): Promise<readonly Found[]> {
   const ranges = await findRanges(source);
-  const { signatures, usageRights, unopened } = await findHiddenStamps(source);
+  const { signatures, usageRights, unopened, store = [] } = await findHiddenStamps(source);
   const keyOf = (contents: Uint8Array): string => hexOf(sha256(contents));
   const all = [] as Found[];
   const seen = new Set<string>();
@@ -74,7 +74,7 @@ export async function examinePdf(source: ByteSource, headerAt: number): Promise<
   requireFewSignatures(signatures.length);
   for (const contents of signatures)
     if (!isEmpty(contents) && !seen.has(keyOf(contents))) add(await examine(contents, outcomes.rangeWrong));
-  return unopened === null ? all : [...all, unopened];
+  return [...all.map((one) => withCarried(one, store)), ...(unopened === null ? [] : [unopened])];
 }
 
 const isEmpty = (contents: Uint8Array): boolean => contents.every((byte) => byte === 0);

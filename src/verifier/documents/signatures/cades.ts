@@ -3,35 +3,34 @@
 import { concat } from '#base/bytes.js';
 import { context, encode, oid, Tag, type DerElement } from '#base/der.js';
 import { compareBytes, toDer } from '#evidence/renewal/to-der.js';
-import { readToken } from '#evidence/time-stamp-token.js';
 import { hashNameOf } from '#evidence/token/algorithms.js';
+import { itemsInCms } from '#evidence/validity/containers.js';
 import { requireFewSignatures } from '../limits.js';
 import { gravest, outcomes, unlessUnreadable, unsupported } from '../outcomes.js';
 import type { Fault, Outcome, StampKind } from '../rows.js';
 import { signatureFault } from './signature.js';
-import {
-  readSignedData,
-  readSignerInfo,
-  valuesOf,
-  type Attribute,
-  type SignedData,
-  type SignerInfo,
-} from './signed-data.js';
+import { readSignerInfo, valuesOf, type SignedData, type SignerInfo } from './signed-data.js';
 import { Content } from '../source.js';
 import {
   compareDigest,
   examineToken,
+  isStamp,
+  withCarried,
   type BareSignature,
   type Found,
   type Imprint,
   type Subject,
 } from '../stamp.js';
+import {
+  ARCHIVE_V2,
+  ARCHIVE_V3,
+  attributesUnderArchiveV2,
+  attributesUnderArchiveV3,
+  hashIndexesOf,
+} from './archived-attributes.js';
 
 const COUNTERSIGNATURE = '1.2.840.113549.1.9.6';
-const ARCHIVE_V2 = '1.2.840.113549.1.9.16.2.48';
-const ARCHIVE_V3 = '0.4.0.1733.2.4';
 const EVIDENCE_RECORDS = ['1.2.840.113549.1.9.16.2.49', '1.2.840.113549.1.9.16.2.50'];
-const HASH_INDEXES = ['0.4.0.1733.2.5', '0.4.0.19122.1.4', '0.4.0.19122.1.5'];
 
 /** Where a token was found. */
 interface Placement {
@@ -83,18 +82,28 @@ export async function examineSignatures(
     if (tokens.length + countersignatures.length === 0) continue;
     requireFewSignatures(findings.length + tokens.length);
     const fault = gravest(inherited, await signatureFault(data, signer, subject));
-    for (const { kind, compare, token } of tokens) {
+    for (const { type, kind, compare, token } of tokens) {
       // The other kinds cover the document itself, so they hold even where the signature cannot be judged.
       const isRelevant = kind === 'signature' || (kind === 'archive' && fault?.answer === 'altered');
       const finding = await examineToken(kind, token, async (imprint) =>
         gravest(isRelevant ? fault : inherited, await compare(imprint, { data, signer, subject, token })),
       );
-      findings.push(finding);
+      const isSound = isStamp(finding) && finding.fault === null;
+      findings.push(isSound ? { ...finding, coveredTokens: tokensUnder(type, signer, token) } : finding);
     }
     for (const element of countersignatures)
       queue.push({ element, subject: new Content([signer.signature]), inherited: fault });
   }
-  return findings;
+  const items = itemsInCms(data.bytes);
+  return findings.map((found) => withCarried(found, items));
+}
+
+/** A signature covers its signed attributes, and so the content time-stamps. An archive time-stamp covers some unsigned attributes too. */
+function tokensUnder(type: string, signer: SignerInfo, token: Uint8Array): readonly Uint8Array[] {
+  const signed = stampTypes[type]?.[0] === 'content' ? [] : signer.signed;
+  const inVersion2 = type === ARCHIVE_V2 ? attributesUnderArchiveV2(signer, token) : [];
+  const inVersion3 = type === ARCHIVE_V3 ? attributesUnderArchiveV3(signer, token) : [];
+  return tokensOf({ signed, unsigned: [...inVersion2, ...inVersion3] }).map((one) => one.token);
 }
 
 /** No answer rests on such a signature, so one that cannot be read must not fail the document. */
@@ -120,12 +129,17 @@ export const hasStamps = ({ signers }: SignedData): boolean =>
 const tokensOf = ({
   signed,
   unsigned,
-}: SignerInfo): readonly { kind: StampKind; compare: Comparison; token: Uint8Array }[] =>
+}: Pick<SignerInfo, 'signed' | 'unsigned'>): readonly {
+  type: string;
+  kind: StampKind;
+  compare: Comparison;
+  token: Uint8Array;
+}[] =>
   [...signed, ...unsigned].flatMap(({ type, values }) => {
     const known = stampTypes[type];
     return known === undefined
       ? []
-      : values.map((value) => ({ kind: known[0], compare: known[1], token: tokenIn(value) }));
+      : values.map((value) => ({ type, kind: known[0], compare: known[1], token: tokenIn(value) }));
   });
 
 /** Some programs wrap the token in an octet string. */
@@ -155,7 +169,7 @@ async function compareArchiveV3(
 ): Promise<Outcome | null> {
   const hash = hashNameOf(imprint.hashOid);
   if ('answer' in subject || hash === undefined) return compareDigest(imprint, subject);
-  const index = valuesOf(readSignerInfo(readSignedData(token).signers[0]).unsigned, ...HASH_INDEXES);
+  const index = hashIndexesOf(token);
   const head = [oid(data.contentType), await subject.digest(hash)];
   return compareReadings(imprint, (encoding) => [
     new Content([...head, ...[...signer.fields, ...index].map(encoding)]),
@@ -168,10 +182,7 @@ async function compareArchiveV2(
   { data, signer, subject, token }: Placement,
 ): Promise<Outcome | null> {
   if ('answer' in subject) return subject;
-  const time = timeOf(token);
-  const isEarlier = ({ type, values }: Attribute): boolean =>
-    (type !== ARCHIVE_V2 && type !== ARCHIVE_V3) || values.every(({ bytes }) => timeOf(bytes) < time);
-  const earlier = signer.unsigned.filter(isEarlier);
+  const earlier = attributesUnderArchiveV2(signer, token);
   return compareReadings(imprint, (encoding) => {
     const detached = data.content === null ? subject.parts : [];
     const head = [
@@ -184,9 +195,4 @@ async function compareArchiveV2(
       .flatMap((list) => [encode(context(1, true), list), list])
       .map((tail) => new Content([...head, tail]));
   });
-}
-
-function timeOf(bytes: Uint8Array): bigint {
-  const token = readToken(bytes);
-  return 'fault' in token ? 0n : token.made.earliest;
 }

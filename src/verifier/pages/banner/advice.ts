@@ -96,7 +96,24 @@ const stepWords: Readonly<Record<Exclude<StepAdvice['step'], 'wait'>, Bilingual>
     'Read the warning, and rely on the document only if the sender can explain how it differs from the version that you expect.',
     '警告を読み、本来の内容との違いの理由を提供者に確認できるまで、この文書を信頼しないでください。',
   ),
+  unaudited: bilingual(
+    'If the exact time matters, ask the TSA whether a TAA audits its clock, and for a proof file.',
+    '正確な時刻が重要な場合は、TAA の時刻監査を受けているかを TSA に尋ね、証明ファイルを請求してください。',
+  ),
 };
+
+function crlText(askAgainAt: TaiNs | null): Bilingual {
+  if (askAgainAt === null)
+    return bilingual(
+      'Get the current revocation list (CRL) from the CA of the TSA, and add it here.',
+      'TSA の認証局から最新の失効リスト（CRL）を入手して、ここに追加してください。',
+    );
+  const { en, ja } = timeText(askAgainAt);
+  return bilingual(
+    `Get the next revocation list (CRL), which the CA of the TSA issues by ${en}, and add it here.`,
+    `TSA の認証局が ${ja}までに発行する次の失効リスト（CRL）を入手して、ここに追加してください。`,
+  );
+}
 
 function waitText(askAgainAt: TaiNs | null): Bilingual {
   const { en, ja } = askAgainAt === null ? bilingual('tomorrow', '明日') : timeText(askAgainAt);
@@ -127,6 +144,7 @@ function awaitsPublication({ step, publishedAt }: StepAdvice, { isPublished }: M
 
 export function stepOfAnswer(advice: StepAdvice, means: Means): Step {
   const { step, askAgainAt, publishedAt, missingLists } = advice;
+  if (advice.needsCrl === true) return { text: crlText(askAgainAt) };
   const isPublishedLater = publishedAt !== null && (askAgainAt === null || askAgainAt < publishedAt);
   if (awaitsPublication(advice, means))
     return { text: comeBackText(isPublishedLater ? publishedAt : askAgainAt) };

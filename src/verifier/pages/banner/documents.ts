@@ -73,7 +73,7 @@ const ofNoDocuments: DocumentsBanner = {
 /** Whether the document matches its stamps, and lacks an answer only because of what the page offers to fetch, or because a list is missing. */
 function awaitsFiles({ answer, integrity, rows }: DocumentResult, offer: Offer | null): boolean {
   if (integrity !== 'matches') return false;
-  if (offer?.of === 'evidence') return answer === 'noEvidence' || answer === 'notShown';
+  if (offer?.of === 'evidence') return ['noEvidence', 'notShown', 'valid'].includes(answer);
   return (
     answer === 'notShown' &&
     rows.every((row) => row.answer !== 'notShown' || (row.missingLists ?? []).length > 0)

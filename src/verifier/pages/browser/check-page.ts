@@ -27,6 +27,7 @@ import {
   findPrintedCertificate,
   readGivenFile,
   readRoots,
+  readTrustedRoots,
   withClaimedDocuments,
   type PageFile,
 } from '../given-files.js';
@@ -47,14 +48,17 @@ const PROGRESS_EVERY_MS = 500;
 interface Fields
   extends
     HTMLFormControlsCollection,
-    Record<'chosen' | 'folder' | 'from' | 'until' | 'at' | 'confirmed' | 'outside', HTMLInputElement> {
+    Record<
+      'chosen' | 'folder' | 'from' | 'until' | 'at' | 'confirmed' | 'roots' | 'outside',
+      HTMLInputElement
+    > {
   /** Only a page without a genesis of its own asks for the fingerprint. */
   readonly published?: HTMLInputElement;
   readonly clear: HTMLButtonElement;
 }
 
-/** The stricter checks that the visitor has asked for. */
-type Demand = Pick<VerifyRequest, 'confirmed' | 'outsideDateRoots'>;
+/** The stricter checks that the visitor has asked for, and the roots that the visitor trusts. */
+type Demand = Pick<VerifyRequest, 'confirmed' | 'outsideDateRoots' | 'roots' | 'validationData'>;
 
 /** One check, and what it has found so far. */
 interface Run {
@@ -73,7 +77,8 @@ interface Run {
 }
 
 const form = requireElement('form') as HTMLFormElement;
-const { chosen, folder, from, until, at, published, confirmed, outside, clear } = form.elements as Fields;
+const { chosen, folder, from, until, at, published, confirmed, roots, outside, clear } =
+  form.elements as Fields;
 /** Only the page of a folder, or of a TSA that publishes its lists, has this section. */
 const lists = document.getElementById('lists');
 const builtInFiles = (name: string): readonly Uint8Array[] | undefined =>
@@ -139,7 +144,9 @@ async function check(toFetch?: Wanted): Promise<void> {
 
 async function answer(run: Run): Promise<void> {
   const rootFiles = Array.from(outside.files ?? [], documentOf);
+  const trustedFiles = Array.from(roots.files ?? [], documentOf);
   const demand: Demand = {
+    ...(trustedFiles.length > 0 && (await readTrustedRoots(trustedFiles))),
     confirmed: confirmed.checked,
     ...(rootFiles.length > 0 && { outsideDateRoots: await readRoots(rootFiles) }),
   };
@@ -161,7 +168,7 @@ async function answer(run: Run): Promise<void> {
     page.pools && taaSection(page.trusted),
   ].filter((section) => section !== null);
   const asksMoment =
-    given.length > 0 && printed === null && findSubject({ files: sorted, builtIn }) === 'audits';
+    given.length > 0 && printed === null && findSubject({ files: sorted, builtIn, ...demand }) === 'audits';
   requireElement('#moment').hidden = !asksMoment;
   for (const field of [from, until])
     field.parentElement?.toggleAttribute('hidden', asksMoment || printed !== null);

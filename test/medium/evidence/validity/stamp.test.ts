@@ -62,7 +62,7 @@ const revoking = (revoked: Omit<Revoked, 'holder'>, options: Partial<CrlOptions>
 
 test('a stamp with a path and current CRLs is valid until its first certificate ends', (t) => {
   const { ca, clean } = world();
-  t.deepEqual(validate([ca, clean]), { is: 'valid', until: UNIT_ENDS });
+  t.deepEqual(validate([ca, clean]), { is: 'valid', until: UNIT_ENDS, coveredAt: [] });
   t.deepEqual(validate([clean]), { is: 'untrusted', fault: { fault: 'noIssuer', name: 'CA' } });
   t.like(validate([ca, clean], { roots: [new Holder('Root')] }), {
     fault: { fault: 'noIssuer', name: 'Root' },

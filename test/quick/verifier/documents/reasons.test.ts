@@ -71,7 +71,7 @@ function exitCodesInGuide(language: Language): ReadonlyMap<string | undefined, s
   return new Map(cells.map((row) => [row[0], row.at(-1)]));
 }
 
-const exitCodes = { yes: '0', provisional: '0', incomplete: '6', altered: '4' } as const;
+const exitCodes = { yes: '0', provisional: '0', unaudited: '0', incomplete: '6', altered: '4' } as const;
 
 for (const language of languages)
   test(`one table of the guide has every answer that check can print in ${language}, with its exit code`, (t) => {

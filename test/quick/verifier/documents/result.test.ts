@@ -17,12 +17,12 @@ interface Stamp {
   /** What the later revisions of the PDF did. */
   readonly later: (typeof revisions)[number];
   /** The answer for its token. Absent if the evidence does not know its TSA. */
-  readonly clock?: Answer;
+  readonly clock?: Answer | 'valid';
   /** `foreign`: it is not shown to be for this document. The last three leave no token to read. */
   readonly fault?: 'altered' | 'foreign' | 'unstampedBytes' | 'malformed' | 'overLimit';
 }
 
-const clocks = ['yes', 'provisional', 'notShown', 'inDoubt', 'no'] as const;
+const clocks = ['yes', 'provisional', 'valid', 'notShown', 'inDoubt', 'no'] as const;
 
 const kindsOfStamp: readonly Stamp[] = [
   ...revisions.flatMap((later) => [{ later }, ...clocks.map((clock) => ({ later, clock }))]),
@@ -46,7 +46,7 @@ const hasToken = ({ fault }: Stamp): boolean =>
 const coversPresent = ({ later, fault }: Stamp): boolean => later === 'unchanged' && fault === undefined;
 const isYes = ({ clock }: Stamp): boolean => clock === 'yes' || clock === 'yesWithoutInterlock';
 const isGood = (stamp: Stamp): boolean =>
-  coversPresent(stamp) && (isYes(stamp) || stamp.clock === 'provisional');
+  coversPresent(stamp) && (isYes(stamp) || stamp.clock === 'provisional' || stamp.clock === 'valid');
 
 /** The result, and the position of the stamp that gives it. */
 type Result = readonly [answer: RowAnswer, position: number] | undefined;
@@ -97,7 +97,12 @@ const table: readonly (readonly [string, (stamps: readonly Stamp[]) => Result])[
     'the Yes and the date of the earliest such stamp',
     (stamps) => earliest(stamps, (stamp) => coversPresent(stamp) && isYes(stamp) && (stamp.clock ?? false)),
   ],
-  ['Provisional', (stamps) => earliest(stamps, (stamp) => isGood(stamp) && 'provisional')],
+  [
+    'Provisional',
+    (stamps) =>
+      earliest(stamps, (stamp) => coversPresent(stamp) && stamp.clock === 'provisional' && stamp.clock),
+  ],
+  ['Valid', (stamps) => earliest(stamps, (stamp) => isGood(stamp) && 'valid')],
   [
     'No evidence',
     (stamps) => earliest(stamps, (stamp) => coversPresent(stamp) && 'noEvidence') ?? ['unreadable', 0],
@@ -131,6 +136,8 @@ const judgeOf =
   ({ time }) => {
     const answer = stamps[time < april(2) ? 0 : 1]?.clock;
     if (answer === undefined) return null;
+    // Valid comes from the step after the judge, which this stands in for.
+    if (answer === 'valid') return { answer, reasons: [why], isOfUnknownTsa: true } as never;
     return { answer, reasons: [why], tsa: 'TSA', certificateEnds: 2e9, device: 'd-1', knownAt: null };
   };
 

@@ -15,6 +15,7 @@ import {
 } from '#evidence/messages/text.js';
 import {
   byName,
+  abridged,
   contradictionLine,
   countAnswers,
   countShownAnswers,
@@ -77,6 +78,13 @@ const results = {
     title: bilingual('A document shows signs of an edit', '編集の形跡がある文書があります'),
   },
   provisional: { tone: 'doubt', title: bilingual('The result is provisional', '結果は暫定です') },
+  unaudited: {
+    tone: 'doubt',
+    title: bilingual(
+      'Every document has a valid stamp, but not every clock was audited',
+      'すべての文書に有効なタイムスタンプがありますが、時刻監査を確認できないものがあります',
+    ),
+  },
   incomplete: {
     tone: 'doubt',
     title: bilingual('Not everything could be confirmed', '一部の項目を確認できませんでした'),
@@ -197,6 +205,16 @@ function taaLines({ geneses }: CheckRecord): readonly Line[] {
   }));
 }
 
+const rootLines = ({ roots }: CheckRecord): readonly Line[] =>
+  roots === undefined
+    ? []
+    : [
+        {
+          label: bilingual('Trusted roots', '信頼するルート証明書'),
+          text: untranslated(bidiIsolate(abridged(roots))),
+        },
+      ];
+
 function periodText({ from, until }: CheckRecord): Bilingual {
   const [first, end] = [from, until].map((time) => (time === null ? null : instant(time)));
   if (first && end)
@@ -210,6 +228,7 @@ function circumstancesSection(record: CheckRecord, version: string): Section {
     heading: bilingual('About this check', '検証の条件'),
     lines: [
       ...taaLines(record),
+      ...rootLines(record),
       { label: bilingual('Period', '対象期間'), text: periodText(record) },
       { label: bilingual('Checked on', '検証日時'), text: timeText(record.checkedAt) },
       { label: bilingual('Program', '検証プログラム'), text: untranslated(`taa ${version}`) },
@@ -252,7 +271,7 @@ function notesMarkup(record: CheckRecord, language: Language): Tag {
   const notes = [
     hiddenLine(record),
     ...noteLines(record),
-    notJudgedNote,
+    notJudgedNote(record.documents),
     record.geneses.length === 0
       ? null
       : bilingual(

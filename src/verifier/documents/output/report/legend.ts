@@ -86,9 +86,14 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
     '時計に問題は見つかっていませんが、確定には、その後の測定結果か、異常や盗難の報告（疑義）の最新の一覧が必要です。TAA が業務を終了した後は、記録のないタイムスタンプは暫定のままです。',
   ],
   [
+    headwords.valid,
+    'The stamp is from a service under the root certificates that you chose, and no revocation counts against it. No independent measurement shows that the clock of that service was right.',
+    '指定されたルート証明書のもとにある事業者のタイムスタンプで、証明書の失効の影響も受けていません。ただし、その事業者の時計が正確だったことを示す第三者の測定結果はありません。',
+  ],
+  [
     headwords.inDoubt,
-    'A stolen key, a faulty clock or lost records were reported, so the date may be false.',
-    '鍵の盗難、時計の異常、記録の喪失のいずれかが報告されており、時刻が正しくないおそれがあります。',
+    'A stolen key, a faulty clock or lost records were reported, or a certificate was revoked, so the date may be false.',
+    '鍵の盗難、時計の異常、記録の喪失、証明書の失効のいずれかが報告されており、時刻が正しくないおそれがあります。',
   ],
   [
     headwords.no,

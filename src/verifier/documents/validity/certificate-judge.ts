@@ -1,0 +1,172 @@
+/**
+ * Adds what certificates, CRLs and OCSP responses say to the answers of the TAAs. The data in a document counts for that document, so this
+ * step follows the evidence pools, whose answer about a token is the same for all documents.
+ *
+ * Invariant: the step takes a Yes away only by a revocation that the unit's own CA has signed, and never gives one. It gives Valid only if no
+ * TAA has anything to say about the token.
+ */
+
+import type { PosixSeconds } from '#base/calendar.js';
+import { sha256 } from '#base/crypto.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import { isYes } from '#evidence/answer/answer.js';
+import { doubtReasons } from '#evidence/answer/doubt-reasons.js';
+import { chooseNextStep } from '#evidence/answer/next-step.js';
+import type { TokenFacts } from '#evidence/answer/token-facts.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
+import { unitName } from '#evidence/answer/tsa-name.js';
+import { hasReason } from '#evidence/reasons/reason.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { decodedText } from '#evidence/token/envelope.js';
+import type { ForeignCertificate } from '#evidence/validity/certificate.js';
+import { itemsInCms } from '#evidence/validity/containers.js';
+import { judgeRegisteredKey } from '#evidence/validity/registered-key.js';
+import { findSigners, StampValidator } from '#evidence/validity/stamp.js';
+import {
+  hasRevocationData,
+  joinData,
+  readValidationData,
+  type ValidationData,
+} from '#evidence/validity/validation-data.js';
+import type { TaaEvidence } from '../combine-taas.js';
+import type { ClockVerdict } from '../stamp-row.js';
+import { isStamp, type Found, type StampFinding } from '../stamp.js';
+import { covers, type Stamp } from './covering.js';
+import { FetchedCrls, type FetchCrl } from './fetched-crls.js';
+import { crlNotFetched, verdictOfValidity, withKeyStanding, type Cover } from './verdicts.js';
+
+/** What the reader has given for the certificates of TSAs. */
+export interface CertificateOptions {
+  /** With roots, the stamps of TSAs that no TAA knows get a verdict. */
+  readonly roots?: readonly ForeignCertificate[] | undefined;
+  /** It counts for all documents. */
+  readonly validationData?: ValidationData | undefined;
+  readonly fetchCrl?: FetchCrl | undefined;
+}
+
+export interface CertificateContext extends CertificateOptions {
+  readonly validationData: ValidationData;
+  readonly now: PosixSeconds;
+  /** A TAA may know of a key's theft, and have nothing else about its tokens. */
+  readonly taas: readonly Pick<TaaEvidence, 'theftOf'>[];
+  /** Whether the server of a TAA that may know this token has failed. */
+  readonly isUnheard: (token: TimeStampToken) => boolean;
+}
+
+export interface Clocked {
+  readonly finding: StampFinding;
+  readonly clock: ClockVerdict | null;
+}
+
+interface DocumentData {
+  readonly validator: StampValidator;
+  /** By stamp, the name of a certificate whose CRL was to be fetched, and could not be had. */
+  readonly unfetched: ReadonlyMap<Stamp, string>;
+}
+
+export class CertificateJudge {
+  readonly #context: CertificateContext;
+  readonly #crls: FetchedCrls | null;
+
+  constructor(context: CertificateContext) {
+    this.#context = context;
+    this.#crls = context.fetchCrl === undefined ? null : new FetchedCrls(context.fetchCrl);
+  }
+
+  /** @param signatures those without a stamp, which may carry data too @returns the same findings, in their order */
+  async judge(clocked: readonly Clocked[], signatures: readonly Found[]): Promise<readonly Clocked[]> {
+    const clocks = new Map<Stamp, ClockVerdict>();
+    for (const { finding, clock } of clocked)
+      if (clock !== null && isStamp(finding)) clocks.set(finding, clock);
+    const carried = readCarried([...clocked.map(({ finding }) => finding), ...signatures]);
+    const data = joinData(this.#context.validationData, carried);
+    if (this.#context.roots === undefined && !hasRevocationData(data)) return clocked;
+    const document = await this.#withFetched([...clocks.keys()], data);
+    const judged = new Map<StampFinding, ClockVerdict>();
+    // Only stamps that are judged already can cover another, so no two stamps vouch for each other.
+    const newestFirst = [...clocks].reverse().sort(([a], [b]) => Number(b.time - a.time));
+    for (const [stamp, clock] of newestFirst) {
+      const covering = newestFirst.flatMap(([later]) =>
+        covers(later, stamp) ? asCover(later, judged.get(later)) : [],
+      );
+      judged.set(stamp, await this.#judgeStamp(stamp, clock, covering.reverse(), document));
+    }
+    return clocked.map(({ finding, clock }) => ({ finding, clock: judged.get(finding) ?? clock }));
+  }
+
+  /** Asks even if the document has current data, because a thief would embed the last clean CRL. */
+  async #withFetched(stamps: readonly Stamp[], data: ValidationData): Promise<DocumentData> {
+    const { roots = [], now } = this.#context;
+    const validator = new StampValidator(roots, data);
+    const unfetched = new Map<Stamp, string>();
+    if (this.#crls === null) return { validator, unfetched };
+    const all = [data];
+    for (const stamp of stamps)
+      for (const certificate of validator.certificatesToClear(stamp.token)) {
+        const fetched = await this.#crls.fetchFor(certificate, validator.issuersOf(certificate), now);
+        all.push(fetched.data);
+        if (fetched.hasFailed && !unfetched.has(stamp)) unfetched.set(stamp, certificate.subjectName.label);
+      }
+    return { validator: new StampValidator(roots, joinData(...all)), unfetched };
+  }
+
+  async #judgeStamp(
+    stamp: Stamp,
+    clock: ClockVerdict,
+    covering: readonly Cover[],
+    { validator, unfetched }: DocumentData,
+  ): Promise<ClockVerdict> {
+    const { roots, now, isUnheard, taas } = this.#context;
+    const { token } = stamp;
+    if (isOfRegisteredKey(clock)) {
+      const registered = readValidationData(clock.facts.certificates).certificates;
+      return withKeyStanding(clock, judgeRegisteredKey(validator, registered, token.seconds, now), covering);
+    }
+    if (roots === undefined || !isUnknownToTaas(clock) || isUnheard(token)) return clock;
+    const validity = validator.validate(
+      token,
+      covering.map(({ at }) => at),
+      now,
+    );
+    const [signer] = findSigners(token, validator.data);
+    if (signer === undefined) return verdictOfValidity(validity, covering);
+    const named = { tsa: unitName(signer), certificateEnds: signer.notAfter };
+    for (const taa of taas) {
+      const theft = await taa.theftOf(sha256(signer.spki));
+      if (theft !== null)
+        return {
+          ...named,
+          answer: 'inDoubt',
+          reasons: doubtReasons(theft.doubt, builtinLeapTable),
+          isOfUnknownTsa: true,
+        };
+    }
+    const unheard = unfetched.get(stamp);
+    const lacksCrl = unheard !== undefined && (validity.is === 'valid' || validity.is === 'unknown');
+    return { ...named, ...(lacksCrl ? crlNotFetched(unheard) : verdictOfValidity(validity, covering)) };
+  }
+}
+
+function readCarried(found: readonly Found[]): ValidationData {
+  const inTokens = found.flatMap((one) =>
+    'token' in one ? itemsInCms(decodedText(one.bytes) ?? one.bytes) : [],
+  );
+  // The stamps of one PDF share its store.
+  const around = new Set(found.flatMap(({ carried = [] }) => carried));
+  return readValidationData([...inTokens, ...[...around].flat()]);
+}
+
+function asCover({ token }: Stamp, clock: ClockVerdict | undefined): readonly Cover[] {
+  if (clock === undefined || !(isYes(clock.answer) || clock.answer === 'valid')) return [];
+  return [{ at: token.seconds, validUntil: clock.validUntil ?? null }];
+}
+
+/** Only the verdict of a TAA has facts. */
+const isOfRegisteredKey = (clock: ClockVerdict): clock is Verdict & { readonly facts: TokenFacts } =>
+  (clock.facts?.certificates.length ?? 0) > 0;
+
+/** Evidence about another TSA says nothing. The advice to get newer evidence of this TSA does, and so does a unit that its TSA no longer has. */
+const isUnknownToTaas = (clock: ClockVerdict): boolean =>
+  clock.answer === 'noEvidence' &&
+  hasReason(clock.reasons, 'NO_EVIDENCE') &&
+  chooseNextStep(clock) === 'askForProof';
