@@ -46,12 +46,17 @@ def _thefts_of(key: bytes | None, doubts: Doubts) -> list[dict]:
 
 
 def _with_thefts(evidence: Evidence, key: bytes | None, reports: list[Doubts]) -> Evidence:
-    """Adds a theft of the key that only a newer doubts file of another device reports."""
+    """Adds a theft of the key that only another device's doubts report: in a newer file, or in one of another history."""
+    def in_force(report: Doubts) -> list[dict]:
+        withdrawn = {(doubt["id"], doubt["reported"]) for later in reports if later.as_of > report.as_of
+                     for doubt in later.entries if doubt.get("amendment", {}).get("kind") == "withdrawn"}
+        return [doubt for doubt in _thefts_of(key, report) if (doubt["id"], doubt["reported"]) not in withdrawn]
+
     own = evidence.doubts
-    newer = [one for one in reports if (own is None or one.as_of > own.as_of) and _thefts_of(key, one)]
+    newer = [one for one in reports if (own is None or one.as_of > own.as_of or one.recoveries != own.recoveries) and in_force(one)]
     if not newer:
         return evidence
-    thefts = _thefts_of(key, newer[0])
+    thefts = in_force(newer[0])
     return evidence._replace(doubts=own._replace(entries=own.entries + thefts) if own else newer[0]._replace(entries=thefts))
 
 

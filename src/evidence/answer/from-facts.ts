@@ -92,7 +92,8 @@ function auditsOfToken({ kind, counts, by }: Raised, sources: readonly Source[])
 }
 
 /**
- * The TAA that has reported a theft covers the token with newer doubts, which would list the theft unless it was withdrawn.
+ * The TAA that has reported a theft covers the token with newer doubts of the same history, which would list the theft unless it was
+ * withdrawn. A source meets every report of another history itself (../moment/cases/key-holder.ts), and then covers nothing.
  *
  * Example: an old doubts file of a former host reports the key stolen, and today's evidence file of the present host gives Yes.
  */
@@ -187,7 +188,9 @@ function addUp(sources: readonly Source[], inForce: readonly Raised[]): TokenFac
 /** What any source knows beside the answer: a theft, the lists that could show a record, and an accuracy that only brackets can disprove. */
 function withRemarks(verdict: Verdict, sources: readonly Source[]): Verdict {
   const verdicts = sources.map((source) => source.verdict);
-  const [theftReportedAt] = verdicts.flatMap((one) => one.theftReportedAt ?? []);
+  // A token without a record is covered only if the report has ended.
+  const hasTheftEnded = isCovered(verdict.answer) && verdict.facts?.isRecorded !== true;
+  const [theftReportedAt] = hasTheftEnded ? [] : verdicts.flatMap((one) => one.theftReportedAt ?? []);
   const missingLists = [...new Set(verdicts.flatMap((one) => one.missingLists ?? []))];
   const told = {
     ...(theftReportedAt !== undefined && { theftReportedAt }),

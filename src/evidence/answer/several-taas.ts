@@ -93,7 +93,7 @@ function unheardTaas(answers: readonly TaaAnswer[]): readonly Verdict[] {
     .map(({ taa }) => ({
       ...bareVerdict('notShown', [
         { code: 'OTHER_TAA_NOT_HEARD', taa: taa.name },
-        { code: 'ASK_FOR_PROOF', taa: taa.name },
+        { code: 'ASK_OTHER_TAA', taa: taa.name },
       ]),
       taa,
     }));

@@ -2,6 +2,8 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import { isAboutKey, isWithdrawn, type Doubt } from '../doubts/doubt.js';
+import type { VerifiedDoubts } from '../doubts/file.js';
+import { isSameDoubt } from '../doubts/known-doubts.js';
 
 /** A report in force that a unit's key was stolen. */
 export interface Theft {
@@ -19,3 +21,10 @@ export function theftAmong(doubts: readonly Doubt[], key: Uint8Array): { readonl
   const theft = doubts.find((doubt) => isTheftOf(doubt, key));
   return theft === undefined ? {} : { theftReportedAt: theft.reported };
 }
+
+/** Whether a file that is newer than `asOf` shows that people have withdrawn this report. */
+export const isWithdrawnSince = (theft: Doubt, asOf: TaiNs, files: readonly VerifiedDoubts[]): boolean =>
+  files
+    .filter((file) => file.asOf > asOf)
+    .flatMap(({ doubts }) => doubts)
+    .some((doubt) => isWithdrawn(doubt) && isSameDoubt(doubt, theft) && doubt.reported === theft.reported);

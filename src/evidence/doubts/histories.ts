@@ -61,7 +61,8 @@ function droppedDoubts(earlier: VerifiedDoubts, later: VerifiedDoubts): readonly
   });
 }
 
-const isOfSameHistory = (a: VerifiedDoubts, b: VerifiedDoubts): boolean => historyOf(a) === historyOf(b);
+export const isOfSameHistory = (a: VerifiedDoubts, b: VerifiedDoubts): boolean =>
+  historyOf(a) === historyOf(b);
 
 /** The files that no later one continues, by their leaves: one for each history, unless they contradict each other. */
 export const lastOfEachHistory = <T extends VerifiedDoubts>(files: readonly T[]): T[] =>

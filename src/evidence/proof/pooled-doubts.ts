@@ -1,10 +1,8 @@
 /** The verified doubts files in an evidence pool, by device. They count for every token, whichever file brought them. */
 
 import { equalBytes } from '#base/bytes.js';
-import type { TaiNs } from '#base/time/types.js';
-import { isTheftOf, type Theft } from '../answer/theft.js';
+import { isTheftOf, isWithdrawnSince, type Theft } from '../answer/theft.js';
 import type { Closing } from '../doubts/closing.js';
-import { isAboutKey, isWithdrawn, type Doubt } from '../doubts/doubt.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import {
   addsToDoubts,
@@ -14,7 +12,6 @@ import {
   type MergedDoubts,
   type NamedDoubts,
 } from '../doubts/histories.js';
-import { isSameDoubt } from '../doubts/known-doubts.js';
 
 export class PooledDoubts {
   /** By device, the files that no later one continues. */
@@ -79,16 +76,8 @@ export class PooledDoubts {
   /** A report in any file that this key of a unit was stolen, unless a newer file shows its withdrawal. @param key SHA-256 of its SubjectPublicKeyInfo */
   theftOf(key: Uint8Array): Theft | null {
     const files = this.theftReports.flatMap(({ device }) => this.of(device) ?? []);
-    const isWithdrawnSince = (theft: Doubt, asOf: TaiNs): boolean =>
-      files.some(
-        (file) =>
-          file.asOf > asOf &&
-          file.doubts.some(
-            (doubt) => isSameDoubt(doubt, theft) && isAboutKey(doubt, key) && isWithdrawn(doubt),
-          ),
-      );
     for (const { device, doubts, asOf } of files.sort((a, b) => Number(b.asOf - a.asOf))) {
-      const doubt = doubts.find((one) => isTheftOf(one, key) && !isWithdrawnSince(one, asOf));
+      const doubt = doubts.find((one) => isTheftOf(one, key) && !isWithdrawnSince(one, asOf, files));
       if (doubt !== undefined) return { doubt, knownAt: asOf, files: this.filesOf([device]) };
     }
     return null;

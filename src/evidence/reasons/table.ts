@@ -570,6 +570,8 @@ export const reasonTable = {
   AWAIT_QUORUM: advice('wait'),
   /** Ask the TSA or its TAA for a proof file. */
   ASK_FOR_PROOF: advice<Taa>('askForProof'),
+  /** Ask another trusted TAA for a proof file. If that TAA did not serve the TSA, check without it. */
+  ASK_OTHER_TAA: advice<Taa>('askForProof'),
   /** Get a proof file from the TSA, or from the keeper of the archive of a TAA that has closed. */
   GET_GAP_PROOF: advice('askForProof'),
   /** Get a new proof file, which holds the outside time-stamp if there is one. */

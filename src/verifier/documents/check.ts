@@ -89,6 +89,7 @@ export async function* checkFolder(
     const isInEveryPeriod = examined.warnings?.some(isStampMismatch) === true;
     const areAllOutside =
       !isInEveryPeriod &&
+      (examined.claimedTimes ?? []).every(isOutside) &&
       stamps.length === findings.length &&
       stamps.every(({ time, fault }) => fault === null && isOutside(time));
     if (areAllOutside && (await needNoVerdict(stamps, judge))) {
@@ -103,7 +104,7 @@ export async function* checkFolder(
     const result = wordResult(lacksFiles ? withEvidenceUnfetched(judged) : judged, options.now);
     const isHidden =
       hasAcceptedDate(result, options) && result.time !== null
-        ? datesForPeriod(result.time, result.rows).every(isOutside)
+        ? datesForPeriod(result.time, result.rows, examined.claimedTimes).every(isOutside)
         : areAllOutside && isDated(result);
     yield { file, stamps, stampsOfZip, result: isHidden && !isInEveryPeriod ? null : result };
   }
@@ -154,14 +155,17 @@ const isDated = ({ integrity, rows }: DocumentResult): boolean =>
   integrity === 'matches' && rows.every(isOfKnownTsa);
 
 /**
- * The dates that decide whether an unchanged document lies in the period: the time since which it is
- * unchanged, and its earlier stamps by known TSAs. For example, a PDF is stamped in March, and a second stamp
- * in May draws on a page. The PDF is then unchanged only since May, but must still appear in the report for
- * March.
+ * The dates that decide whether an unchanged document lies in the period: the time since which it is unchanged, and all its earlier stamps.
+ * Anybody can stamp the same bytes again, and that must not take a document out of the period that its own stamp claims. For example, a
+ * PDF is stamped in March by an unknown TSA, and in May by a known one. The PDF is unchanged since May, but appears in the report for March too.
  */
-const datesForPeriod = (since: TaiNs, rows: readonly CheckRow[]): readonly TaiNs[] => [
+const datesForPeriod = (
+  since: TaiNs,
+  rows: readonly CheckRow[],
+  claimed: readonly TaiNs[] = [],
+): readonly TaiNs[] => [
   since,
-  ...rows.flatMap((row) => (row.time !== null && row.time < since && isOfKnownTsa(row) ? [row.time] : [])),
+  ...[...rows.flatMap(({ time }) => time ?? []), ...claimed].filter((time) => time < since),
 ];
 
 /**

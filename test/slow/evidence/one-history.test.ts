@@ -63,12 +63,12 @@ withPython(
 );
 
 withPython(
-  `the Python verifier ends an open doubt only if its file survived the recovery${withoutPython}`,
+  `the Python verifier ends an open doubt, whether or not its file survived the recovery${withoutPython}`,
   async (t) => {
     const ask = pythonFor(t);
     for (const isLost of [false, true]) {
       const { scene, proof, ofFailure } = await openDoubtBeforeRecovery(Uint8Array.of(1), isLost);
-      t.like(await ask(scene, proof, '--with', ofFailure), { answer: isLost ? 'inDoubt' : 'yes' });
+      t.like(await ask(scene, proof, '--with', ofFailure), { answer: 'yes' });
     }
   },
 );

@@ -56,6 +56,11 @@ export const adviceSentences = {
       '過半数のノードが復旧してから検証し直してください',
     ),
   ASK_FOR_PROOF: ({ taa }) => askForProof(taa),
+  ASK_OTHER_TAA: ({ taa }) =>
+    bilingual(
+      `ask the TAA ${taa} for a proof file, or check again without ${taa} if it did not serve this TSA`,
+      `TAA ${taa} に証明ファイルを依頼してください。${taa} がこの TSA を担当していなかった場合は、${taa} を指定せずに検証し直してください`,
+    ),
   GET_GAP_PROOF: () =>
     bilingual(
       "get the exact answer as a proof file from the TSA (NAME.gaps.proof) or from the keeper of the TAA's archive, because the TAA has closed",

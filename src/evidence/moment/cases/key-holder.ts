@@ -10,12 +10,13 @@
  */
 
 import { sha256 } from '#base/crypto.js';
-import { isTheftOf } from '../../answer/theft.js';
+import { isTheftOf, isWithdrawnSince } from '../../answer/theft.js';
 import type { DoubtSources } from '../../answer/findings.js';
 import type { Doubt } from '../../doubts/doubt.js';
 import type { VerifiedDoubts } from '../../doubts/file.js';
 import { isSameDoubt } from '../../doubts/known-doubts.js';
 import { devicesLinkedTo, type DeviceCase } from './device-case.js';
+import { isOfSameHistory } from '../../doubts/histories.js';
 
 /** What a program knows that has just searched the log itself, in a cluster or in a copy. No file can prove that. */
 export interface FromLog {
@@ -85,8 +86,8 @@ export function withTheftsReportedElsewhere(
 }
 
 /**
- * The thefts of a key that only the doubts files of other devices report, as doubts of this device. An older file does not count, because
- * the device's own file would have the theft unless people have withdrawn it.
+ * The thefts of a key that only the doubts files of other devices report, as doubts of this device. An older file of the same history
+ * does not count, because the device's own file would have the theft unless people have withdrawn it. A recovery can lose the report.
  * @param key SHA-256 of a DER SubjectPublicKeyInfo
  */
 export function theftsReportedElsewhere(
@@ -97,8 +98,13 @@ export function theftsReportedElsewhere(
 ): readonly Doubt[] {
   const isKnown = (theft: Doubt): boolean =>
     own?.doubts.some((doubt) => isSameDoubt(doubt, theft) && isTheftOf(doubt, key)) === true;
+  const all = own === null ? others : [own, ...others];
   const thefts = others
-    .filter(({ asOf }) => own === null || asOf > own.asOf)
-    .flatMap(({ doubts }) => doubts.filter((doubt) => isTheftOf(doubt, key) && !isKnown(doubt)));
+    .filter((file) => own === null || file.asOf > own.asOf || !isOfSameHistory(file, own))
+    .flatMap(({ doubts, asOf }) =>
+      doubts.filter(
+        (doubt) => isTheftOf(doubt, key) && !isKnown(doubt) && !isWithdrawnSince(doubt, asOf, all),
+      ),
+    );
   return thefts.slice(0, 1).map((theft) => ({ ...theft, devices: [device] }));
 }

@@ -6,7 +6,8 @@
  *
  * 1. If an own stamp matches the document, no stamp file beside it makes it Altered. Such a file warns if it bears the document's name.
  * 2. If an own stamp is good, an outsider counts only if it neither fails the document nor warns about it.
- * 3. Otherwise a damaged or unmatched outsider counts only if there is no other stamp, and one that gets Not shown only if none is good.
+ *    Without a good own stamp, the first good outsider takes its place.
+ * 3. A damaged or unmatched outsider counts only if there is no other stamp.
  *
  * For example, `sent/a.pdf.tsr` makes an edited `a.pdf` Altered, but not an `a.pdf` that its own time-stamp covers.
  */
@@ -47,7 +48,7 @@ export const examineCountingStamps = (
 ): Promise<Counted> => new StampChoice(candidates, digests, judge).examine();
 
 /** What one stamp file, or one stamp inside the document, says if it is taken alone. */
-interface Voice extends Pick<JudgedDocument, 'answer' | 'integrity'> {
+interface Voice extends Pick<JudgedDocument, 'integrity'> {
   readonly link: Link | undefined;
   readonly hasStamp: boolean;
 }
@@ -62,7 +63,6 @@ type Part = Pick<Examined, 'findings' | 'warnings'> & Pick<Voice, 'link'>;
 
 const isGood = ({ integrity }: Pick<Voice, 'integrity'>): boolean => integrity === 'unchanged';
 const isBroken = ({ integrity, hasStamp }: Voice): boolean => integrity === 'altered' || !hasStamp;
-const isNotShown = ({ answer }: Voice): boolean => answer === 'notShown';
 const linksOf = (voices: readonly Voice[]): readonly Link[] => voices.flatMap(({ link }) => link ?? []);
 
 /** Only the judge knows the certificate of a token that carries none. */
@@ -99,7 +99,12 @@ class StampChoice {
     const warnings = mismatched
       .filter(({ claimsDocument }) => claimsDocument === true)
       .map(({ stampFile }) => stampMismatch(baseName(stampFile.name)));
-    return { links, examined: { ...examined, warnings: [...warnings, ...(examined.warnings ?? [])] } };
+    const matching = this.#first.examined.findings.filter(isStamp).filter(({ fault }) => fault === null);
+    const claimedTimes = matching.map(({ time }) => time);
+    return {
+      links,
+      examined: { ...examined, claimedTimes, warnings: [...warnings, ...(examined.warnings ?? [])] },
+    };
   }
 
   async #examineFirst(): Promise<void> {
@@ -166,21 +171,27 @@ class StampChoice {
 
   /** Rules 2 and 3. */
   async #chooseOutsiders(links: readonly Link[], hasOwnStamp: boolean): Promise<readonly Voice[]> {
+    const good = this.#goodOwnStamp ?? (await this.#firstGoodStamp(links));
     const voices: Voice[] = [];
     for await (const part of this.#partsOf(links))
-      if (await this.#sparesGoodStamp(part)) voices.push(voiceOf(part, await this.#judgePart(part)));
+      if (await this.#spares(good, part)) voices.push(voiceOf(part, await this.#judgePart(part)));
     const sound = voices.filter((voice) => !isBroken(voice));
-    if (sound.length === 0 && !hasOwnStamp) return voices;
-    return this.#goodOwnStamp === null && sound.some(isGood)
-      ? sound.filter((one) => !isNotShown(one))
-      : sound;
+    return sound.length === 0 && !hasOwnStamp ? voices : sound;
   }
 
-  async #sparesGoodStamp({ findings, warnings = [] }: Part): Promise<boolean> {
-    const good = this.#goodOwnStamp;
+  /** A holder may keep all tokens in a folder of their own. */
+  async #firstGoodStamp(links: readonly Link[]): Promise<GoodStamp | null> {
+    for await (const part of this.#partsOf(links)) {
+      const judged = await this.#judgePart(part);
+      if (isGood(judged)) return { findings: part.findings, warningCount: judged.warnings.length };
+    }
+    return null;
+  }
+
+  async #spares(good: GoodStamp | null, { findings, warnings = [] }: Part): Promise<boolean> {
     if (good === null) return true;
     const together = await this.#judgePart({ findings: [...good.findings, ...findings], warnings });
-    return isGood(together) && together.warnings.length === good.warningCount;
+    return isGood(together) && together.warnings.length <= good.warningCount;
   }
 
   /** Neither copies of one stamp file nor a flood of outsiders push a document over the limit of its stamps. */
@@ -234,9 +245,8 @@ class StampChoice {
   }
 }
 
-const voiceOf = ({ link, findings }: Part, { answer, integrity }: JudgedDocument): Voice => ({
+const voiceOf = ({ link, findings }: Part, { integrity }: JudgedDocument): Voice => ({
   link,
-  answer,
   integrity,
   hasStamp: findings.some(isStamp),
 });

@@ -17,6 +17,7 @@ import {
   stampAt,
   withCompressedKey,
 } from '../../../support/answers/adding-up/served-tsa.js';
+import { zipOf } from '../../../support/verifier/documents/zip.js';
 import { excerptIn } from '../../../support/answers/evidence.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { evidenceFileOf, publishedEvidence } from '../../../support/evidence/coverage.js';
@@ -35,15 +36,20 @@ function readerOf(t: ExecutionContext, ...taas: readonly ServedTsa[]) {
   };
   const trust = taas.flatMap(({ genesisFile }, i) => ['--genesis', put(`trust/${i}`, genesisFile)]);
   let checks = 0;
-  return async (token: Uint8Array, files: Files, ...flags: readonly string[]) => {
+  return async (token: Uint8Array | null, files: Files, ...flags: readonly string[]) => {
     const folder = `check-${checks++}`;
-    for (const [name, bytes] of Object.entries({ invoice: INVOICE, 'invoice.tsr': token, ...files }))
+    for (const [name, bytes] of Object.entries({
+      invoice: INVOICE,
+      ...(token && { 'invoice.tsr': token }),
+      ...files,
+    }))
       put(`${folder}/${name}`, bytes);
     const now = mock.method(Date, 'now', () => (taas[0] as ServedTsa).date.getTime());
     const args = ['check', join(root, folder), ...trust, ...flags, '-o', 'json'];
     const ran = await taactl(args, { XDG_CACHE_HOME: join(root, 'cache') }).finally(() => now.mock.restore());
     const { documents } = ran.json() as { documents: readonly Record<string, unknown>[] };
-    return { code: ran.code, ...documents[0] } as Record<string, unknown>;
+    const invoice = documents.find(({ file }) => String(file).endsWith('invoice'));
+    return { code: ran.code, ...invoice } as Record<string, unknown>;
   };
 }
 
@@ -238,5 +244,64 @@ test.serial(
     const lost = await check(doubted, {}, ...flags);
     t.like(lost, { answer: 'inDoubt' });
     t.regex(String(lost['reason']), /stands in an earlier list, in .*cache/);
+  },
+);
+
+test.serial("a theft that a recovery has lost counts against the key's next host", async (t) => {
+  const former = new ServedTsa().join();
+  former.audits(2);
+  const restore = former.backup();
+  former.reportTheft();
+  const report = await former.doubtsFile();
+  restore();
+  former.recover(HOUR);
+  former.units([newUnit('Next TSA').certificate]);
+  const next = new ServedTsa(former.unit, former).join();
+  next.wait(HOUR);
+  next.audits(2);
+  const token = next.stamp();
+  next.audits(2);
+  const files = { 'next.evidence': await publishedEvidence(next) };
+  const check = readerOf(t, next);
+  t.like(await check(token, files), { answer: 'yes' });
+  t.like(await check(token, { ...files, 'kept.doubts': report }), { answer: 'inDoubt', code: 6 });
+});
+
+test.serial(
+  'a later stamp of the same bytes takes no document out of the period of its first stamp',
+  async (t) => {
+    const tsa = new ServedTsa().join();
+    const ofUnknownTsa = stampAt(newUnit('Unknown TSA'), 1_585_700_000n * 10n ** 9n);
+    const notShown = tsa.stamp(1_585_700_000n * 10n ** 9n);
+    tsa.audits(2);
+    const later = tsa.stamp();
+    tsa.audits(2);
+    const sent = { 'tsa.evidence': await publishedEvidence(tsa), 'sender/later.tsr': later };
+    const check = readerOf(t, tsa);
+    t.like(await check(ofUnknownTsa, sent, '--until', '2020'), { answer: 'yes' });
+    t.like(await check(null, { ...sent, 'tokens/invoice.tsr': notShown }, '--until', '2020'), {
+      answer: 'yes',
+    });
+  },
+);
+
+test.serial(
+  "a thief's ZIP file takes no Yes from a document whose token lies in a folder of tokens",
+  async (t) => {
+    const tsa = new ServedTsa().join(true);
+    tsa.audits(2);
+    const token = tsa.stamp();
+    tsa.recordTokens([token]);
+    tsa.audits(2);
+    const forged = tsa.stamp();
+    tsa.audits(2);
+    tsa.reportTheft();
+    const files = {
+      'tsa.evidence': await publishedEvidence(tsa),
+      'tokens/invoice.tsr': token,
+      'tokens/invoice.proof': proofOf(token, await tsa.filesFor(token)),
+      'sent.zip': zipOf([['forged.tsr', forged]]),
+    };
+    t.like(await readerOf(t, tsa)(null, files), { answer: 'yes' });
   },
 );

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';
 import type { Closing } from '#evidence/doubts/closing.js';
-import type { Doubt } from '#evidence/doubts/doubt.js';
+import { OPEN_END, type Doubt } from '#evidence/doubts/doubt.js';
 import { addsToDoubts, closingAmong, mergeDoubts } from '#evidence/doubts/histories.js';
 import {
   amended,
@@ -80,6 +80,18 @@ for (const [what, doubt, doubts, isKept] of acrossRecovery)
     t.deepEqual(merged?.doubts, [loss, ...doubts, ...(isKept ? [{ ...doubt, keptIn: null }] : [])]);
     t.is(merged?.contradiction, undefined);
   });
+
+test('an open doubt of a lost file ends no earlier than that file, and a doubt that has an end keeps it', (t) => {
+  const lostFile = (doubt: Doubt) => ({ ...earlier(doubt), asOf: taiNs(1_000n) });
+  const endsWith = (held: Doubt, newestEnd: number) =>
+    mergeDoubts([lostFile(held), recovered({ ...wrongTime, ...period(100, newestEnd) })])
+      ?.doubts.filter(({ cause }) => cause === 'wrongTime')
+      .map(({ until }) => Number(until));
+  const open = { ...wrongTime, until: OPEN_END };
+  t.deepEqual(endsWith(open, 150), [150, 1_000]);
+  t.deepEqual(endsWith(open, 5_000), [5_000], 'a clock that was ahead');
+  t.deepEqual(endsWith({ ...wrongTime, ...period(100, 9_000) }, 150), [150, 9_000]);
+});
 
 test('of two doubts files with one date, the one after the recovery is the newest', (t) => {
   const files = [later(), recovered()];

@@ -119,7 +119,7 @@ test('a file of evidence above the limit is refused unread', async (t) => {
   const huge = { size: MAX_PROOF_BYTES + 1, read: () => Promise.reject(new Error('it was read')) };
   t.is(await evidence.add(fileOf('a.proof', huge)), null);
   t.deepEqual(evidence.refused.get('a.proof'), {
-    reason: 'it is larger than 64 MiB',
+    reason: { code: 'FILE_UNREADABLE', detail: 'it is larger than 64 MiB' },
     isPartlyUsed: false,
     isUnreadable: true,
   });

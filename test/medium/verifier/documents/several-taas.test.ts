@@ -184,12 +184,12 @@ test('a page with two geneses answers for a token alone, and for the bracket of 
   const proofOf = async (...sides: Side[]) => (await tsa.proofs(sides))[`${name}.txt.proof`] as Uint8Array;
   t.regex(
     shown(await proofOf('old', 'new')),
-    /^new No document was checked .*\nFor the token alone: Yes, by audits: /,
+    /^new No document was checked For the token alone: Yes, by audits: /,
   );
   t.regex(shown(...decodeProofFile(await proofOf('old')).files), /^old Not shown: .*not on record/);
   t.regex(
     shown(...decodeProofFile(await proofOf('new')).files),
-    /^new No document was checked .*\nFor the token alone: Yes, by audits: /,
+    /^new No document was checked For the token alone: Yes, by audits: /,
   );
 });
 

@@ -500,7 +500,7 @@ test('the warning of a ZIP file names a file in it, and counts the others', asyn
   t.regex(plain(result?.warnings[0]?.text.en ?? ''), /^a\.pdf and 2 other files: a signature no longer/);
 });
 
-test("a document is also listed in the period of a known TSA's earlier stamp, but not in that of a renewal", async (t) => {
+test("a document is also listed in the period of any TSA's earlier stamp, but not in that of a renewal", async (t) => {
   const invoice = await newInvoice();
   const files = { 'a.pdf': await withStamp(await covered(invoice), askOn(3)) };
   const daysListed = async (judge: Judge): Promise<readonly number[]> => {
@@ -511,7 +511,7 @@ test("a document is also listed in the period of a known TSA's earlier stamp, bu
     return days;
   };
   t.deepEqual(await daysListed(trustingJudge), [1, 2]);
-  t.deepEqual(await daysListed(knowingOnlyTheSecondTsa), [2]);
+  t.deepEqual(await daysListed(knowingOnlyTheSecondTsa), [1, 2]);
 });
 
 test('table, CSV, JSON and report show a warning, the banner counts it, and the exit code stays 0', async (t) => {

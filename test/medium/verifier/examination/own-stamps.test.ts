@@ -317,7 +317,8 @@ test('on the page, a wrong and a right token of one name give the same result in
       ...tokens.map((token) => ({ 'invoice.txt.tsr': token })),
     );
     t.like(results['invoice.txt'], { answer: 'yes', next: 'review' });
-    t.regex(banner?.lead.en ?? '', /invoice( \(2\))?\.txt\.tsr.: This stamp counts for none/);
+    t.regex(banner?.lead.en ?? '', /invoice\.txt.: Read the warning/);
+    t.regex(Object.keys(results).join(), /invoice( \(2\))?\.txt\.tsr/, 'the wrong token has its own line');
   }
 });
 

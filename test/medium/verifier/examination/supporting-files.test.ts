@@ -308,6 +308,6 @@ test('an open doubt of a file that survived a recovery takes its later end', asy
   for (const said of await afterRecovery(false)) t.like(said, YES);
 });
 
-test('an open doubt of a file that a recovery has lost goes on counting', async (t) => {
-  for (const said of await afterRecovery(true)) t.like(said, { answer: 'inDoubt' });
+test('an open doubt of a file that a recovery has lost ends with that recovery', async (t) => {
+  for (const said of await afterRecovery(true)) t.like(said, YES);
 });

@@ -34,8 +34,9 @@ export const proofOf = (token: Uint8Array, files: readonly Uint8Array[]): Uint8A
 export class ServedTsa extends AuditedDevice {
   readonly unit: Unit;
 
-  constructor(unit = newUnit()) {
-    super();
+  /** @param beside another host in the same log */
+  constructor(unit = newUnit(), beside?: ServedTsa) {
+    super(undefined, undefined, beside?.keyed, beside && 'second-host');
     this.unit = unit;
   }
 
