@@ -17,8 +17,8 @@ const checkNetwork = bilingual(
   '通信環境に問題がないのに解消しない場合は、TAA に連絡してください',
 );
 const askAdministrator = bilingual(
-  "if the address is right, ask your network's administrator, or else tell the TAA",
-  'アドレスが正しければ、ネットワークの管理者か TAA に連絡してください',
+  "if that lasts, tell your network's administrator or the TAA",
+  '解消しない場合は、ネットワークの管理者か TAA に連絡してください',
 );
 
 const faultWords: Readonly<Record<FailureCause, FaultWords>> = {

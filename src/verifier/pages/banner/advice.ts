@@ -64,6 +64,14 @@ export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
 
 /** In place of `problemWords`, if the page can remove the files. */
 const removalWords: Readonly<Partial<Record<FileProblem, Bilingual>>> = {
+  noStamp: bilingual(
+    'This document holds no time-stamp. Add its stamp file (.tsr, .tst or .p7s) from its sender with “Choose files”, or press “Remove” to go on without this document.',
+    'この文書には、タイムスタンプが含まれていません。提供者から受け取ったタイムスタンプのファイル（.tsr、.tst、.p7s）を「ファイルを選択」から追加するか、検証が不要であれば「外す」を押してください。',
+  ),
+  documentUnreadable: bilingual(
+    'This file cannot be read, or was changed after you added it. Press “Remove”, and add the file again, or get it again from its sender.',
+    '読み取れないか、追加した後に変更されています。「外す」を押してからもう一度追加するか、提供者から入手し直してください。',
+  ),
   documentMissing: bilingual(
     'This stamp counts for none of these documents. Add its document with “Choose files”, or press “Remove” to go on without this file.',
     'このタイムスタンプは、どの文書の判定にも使っていません。対象の文書を「ファイルを選択」から追加するか、不要であれば「外す」を押してください。',

@@ -114,6 +114,9 @@ const isAboutDocument = (advice: Advice): boolean =>
 
 const isRemark = (advice: Advice): boolean => 'problem' in advice && advice.problem === 'evidenceNotNeeded';
 
+/** Most folders hold a note without a stamp, which must not hide the step for the stamped documents. */
+const isAboutUnstamped = (advice: Advice): boolean => 'problem' in advice && advice.problem === 'noStamp';
+
 /** The next step belongs to the title: first an edit, which no evidence mends, then whatever a click can bring, and then the rest. */
 function ofResults(record: CheckRecord, means: Means): Banner {
   const { documents, strayProofs = [] } = record;
@@ -128,11 +131,11 @@ function ofResults(record: CheckRecord, means: Means): Banner {
   const toSteps = (isChosen: (one: Advice) => boolean): readonly Step[] =>
     advice.filter(isChosen).map((one) => stepOfAdvice(one, means));
   const ofEdits = toSteps(isAboutDocument);
-  const ofProblems = toSteps((one) => 'problem' in one && !isAboutDocument(one) && !isRemark(one));
+  const ofProblems = toSteps((one) => 'problem' in one && !isAboutDocument(one) && !isRemark(one) && !isAboutUnstamped(one));
   const ofAnswers = toSteps((one) => !('problem' in one) && !isAboutDocument(one));
   const remarks = toSteps(isRemark).map(({ text }) => text);
   const details = [...remarks, ...remarksOnTotals(record), hiddenLine(record), laboratoryLine(record)];
-  const rest = [...ofProblems, warningStep(means), ...ofAnswers];
+  const rest = [...ofProblems, warningStep(means), ...ofAnswers, ...toSteps(isAboutUnstamped)];
   const names = attentionLines(record);
   const counts = countsLine(record);
 

@@ -185,3 +185,9 @@ test('the banner offers to remove a stray file, also from a folder, but not from
   t.is(inZip?.action, undefined);
   t.regex(inZip?.lead.en ?? '', /^(?!.*remove).*for another document/i);
 });
+
+test('a note without a stamp does not take the next step from a stamped document', async (t) => {
+  const { reader, token } = await story();
+  const { banner } = await reader.checkOnPage({ 'a.txt': invoice, 'a.tsr': token, 'note.txt': bytesOf('a note') });
+  t.regex(banner?.lead.en ?? '', /a\.txt.: Ask the sender or the TSA for the proof file/);
+});
