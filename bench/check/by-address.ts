@@ -164,8 +164,12 @@ async function until(page: Page, condition: string): Promise<void> {
   while (!(await page.evaluate<boolean>(condition))) await page.waitForTimeout(500);
 }
 
+/** From the moment at which the page gets the files. Before that, the browser itself is busy with listing the folder. */
 const WATCH_FREEZES = `window.freezes = [0];
-  new PerformanceObserver((tasks) => freezes.push(...tasks.getEntries().map(({ duration }) => duration))).observe({ type: 'longtask' })`;
+  addEventListener('change', ({ timeStamp }) => {
+    const note = (tasks) => freezes.push(...tasks.getEntries().filter((task) => task.startTime >= timeStamp).map((task) => task.duration));
+    new PerformanceObserver(note).observe({ type: 'longtask' });
+  }, { capture: true, once: true })`;
 /** After the last answer has been drawn. */
 const LONGEST_FREEZE =
   'new Promise((resolve) => requestAnimationFrame(() => setTimeout(() => resolve(Math.max(...freezes)), 100)))';

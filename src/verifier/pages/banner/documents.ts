@@ -131,7 +131,9 @@ function ofResults(record: CheckRecord, means: Means): Banner {
   const toSteps = (isChosen: (one: Advice) => boolean): readonly Step[] =>
     advice.filter(isChosen).map((one) => stepOfAdvice(one, means));
   const ofEdits = toSteps(isAboutDocument);
-  const ofProblems = toSteps((one) => 'problem' in one && !isAboutDocument(one) && !isRemark(one) && !isAboutUnstamped(one));
+  const ofProblems = toSteps(
+    (one) => 'problem' in one && !isAboutDocument(one) && !isRemark(one) && !isAboutUnstamped(one),
+  );
   const ofAnswers = toSteps((one) => !('problem' in one) && !isAboutDocument(one));
   const remarks = toSteps(isRemark).map(({ text }) => text);
   const details = [...remarks, ...remarksOnTotals(record), hiddenLine(record), laboratoryLine(record)];

@@ -188,6 +188,10 @@ test('the banner offers to remove a stray file, also from a folder, but not from
 
 test('a note without a stamp does not take the next step from a stamped document', async (t) => {
   const { reader, token } = await story();
-  const { banner } = await reader.checkOnPage({ 'a.txt': invoice, 'a.tsr': token, 'note.txt': bytesOf('a note') });
+  const { banner } = await reader.checkOnPage({
+    'a.txt': invoice,
+    'a.tsr': token,
+    'note.txt': bytesOf('a note'),
+  });
   t.regex(banner?.lead.en ?? '', /a\.txt.: Ask the sender or the TSA for the proof file/);
 });

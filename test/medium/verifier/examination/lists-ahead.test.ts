@@ -11,10 +11,10 @@ import { serveFolder } from '../../../support/evidence/published-site.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { onDate } from '../../../support/today.js';
 
-const HOURS = 16;
+const HOURS = 17;
 const AT_ONCE = 6;
 
-/** Of 16 hours, the second has only altered documents, the third has proof files, and the last two lie outside the period. */
+/** Of 17 hours, the second has only altered documents, the third has proof files, and the last two lie outside the period. */
 async function serveHours(t: ExecutionContext) {
   t.timeout(120_000);
   const root = directoryFor(t);
@@ -35,12 +35,14 @@ async function serveHours(t: ExecutionContext) {
 
   const server = await serveFolder(t, site.www);
   const connections = new Set<unknown>();
-  /** A list is answered only once six are asked for, so a reader that asks for fewer stalls. */
+  /** A list is answered only once six are asked for, so a reader that asks for fewer stalls. The 13th leaves room for needless ones. */
+  let asked = 0;
   const waiting: (() => void)[] = [];
   for (const { list } of site.hours)
     server.faults.set(list, (response, file) => {
       connections.add(response.socket);
-      if (waiting.push(() => response.end(file)) === AT_ONCE)
+      waiting.push(() => response.end(file));
+      if (++asked >= needed.length || waiting.length === AT_ONCE)
         for (const answer of waiting.splice(0)) answer();
     });
   const askedLists = () =>
@@ -54,7 +56,7 @@ async function serveHours(t: ExecutionContext) {
 test('check fetches six lists at once on kept connections, and no list that it does not need', async (t) => {
   const { site, run, server, needed, until, connections, askedLists } = await serveHours(t);
   const { json } = await run(site.documents, '--evidence', server.address, '--until', until, '-o', 'json');
-  t.like(json(), { documentTotals: { yes: 26, altered: 2 }, fetchFailures: [] });
+  t.like(json(), { documentTotals: { yes: 28, altered: 2 }, fetchFailures: [] });
   t.deepEqual(askedLists(), needed);
   t.is(connections.size, AT_ONCE);
 });
@@ -73,6 +75,6 @@ test('a verifier fetches six lists at once, and no list that it does not need', 
     until: new Date(until),
   });
   const answers = await Array.fromAsync(check, ({ answer }) => answer);
-  t.is(answers.filter((answer) => answer === 'yes').length, 26);
+  t.is(answers.filter((answer) => answer === 'yes').length, 28);
   t.deepEqual(askedLists(), needed);
 });
