@@ -50,7 +50,7 @@ export async function measureValidity(
       .seconds;
   };
   const pyhanko = async (): Promise<number> => {
-    const script = join(findPackageRoot(), 'bench/check/pyhanko.py');
+    const script = join(findPackageRoot(), 'bench/check/validate_stamps.py');
     const { seconds, output } = await timed(python, [script, documents, roots, ...given, usual]);
     if (Number(output) !== files)
       throw new BenchError(`pyHanko finds ${output.trim()} of ${files} PDFs valid`);

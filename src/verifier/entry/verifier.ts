@@ -186,7 +186,7 @@ export class Verifier {
     requireObject({ sent });
     const { receipt, certificate, doubts } = sent;
     requireBytes({ receipt }, { certificate, doubts });
-    return answerCertificate(sent, this.#pools.forkAt(parsePresent(now)));
+    return answerCertificate(sent, this.#poolsForAudits(parsePresent(now)));
   }
 
   /**
@@ -197,7 +197,12 @@ export class Verifier {
   checkTime(question: TimeQuestion, now: Date): TimeAnswer {
     requireTimeQuestion(question);
     const present = parsePresent(now);
-    return answerTime(question, this.#pools.forkAt(present), present);
+    return answerTime(question, this.#poolsForAudits(present), present);
+  }
+
+  #poolsForAudits(present: TaiNs): TaaPools {
+    if (this.#taas.length === 0) throw new TypeError('audits need a TAA, and this Verifier has only roots');
+    return this.#pools.forkAt(present);
   }
 
   #contextAt(now: Date): DocumentContext {

@@ -230,6 +230,10 @@ test('roots that hold no certificate, and flags that need roots, are refused', a
     t.is((await checkFiles(t, files, { now: NOW }, [flag])).code, 2);
   t.throws(() => new Verifier({ roots: [crl] }), { instanceOf: TypeError });
   t.throws(() => new Verifier({ roots: [] }), { instanceOf: TypeError });
+  const rootsOnly = new Verifier({ roots: [world().root.certificate] });
+  const [at, needsTaa] = [new Date(NOW * 1000), { instanceOf: TypeError, message: /need a TAA/ }];
+  t.throws(() => rootsOnly.checkCertificate({ receipt: crl }, at), needsTaa);
+  t.throws(() => rootsOnly.checkTime({ at, evidence: [] }, at), needsTaa);
   const named = join(directoryFor(t), 'ca.crl');
   writeFileSync(named, crl);
   t.is((await checkFiles(t, files, world().question, ['--evidence', named])).code, 0);
