@@ -231,7 +231,8 @@ test('roots that hold no certificate, and flags that need roots, are refused', a
   t.throws(() => new Verifier({ roots: [crl] }), { instanceOf: TypeError });
   t.throws(() => new Verifier({ roots: [] }), { instanceOf: TypeError });
   const rootsOnly = new Verifier({ roots: [world().root.certificate] });
-  const [at, needsTaa] = [new Date(NOW * 1000), { instanceOf: TypeError, message: /need a TAA/ }];
+  const at = new Date(NOW * 1000);
+  const needsTaa = { instanceOf: TypeError, message: /need a TAA/ };
   t.throws(() => rootsOnly.checkCertificate({ receipt: crl }, at), needsTaa);
   t.throws(() => rootsOnly.checkTime({ at, evidence: [] }, at), needsTaa);
   const named = join(directoryFor(t), 'ca.crl');
