@@ -84,9 +84,10 @@ const removalWords: Readonly<Partial<Record<FileProblem, Bilingual>>> = {
 
 /** Each is one sentence. */
 const stepWords: Readonly<Record<Exclude<StepAdvice['step'], 'wait'>, Bilingual>> = {
+  // A file of the same name replaces nothing, so beside the old files the new ones would get this advice again.
   askSender: bilingual(
-    'Ask the sender for the original with its stamp, or for a new stamp.',
-    '原本とそのタイムスタンプ、または新しいタイムスタンプを、提供者に請求してください。',
+    'Ask the sender for the original with its stamp, or for a new stamp, and press “Start again” before you check the new files.',
+    '原本とそのタイムスタンプ、または新しいタイムスタンプを提供者に請求し、届いたら「選択を解除」を押してから検証し直してください。',
   ),
   fetchLists: bilingual(
     'Ask the TSA for the proof file or for its hourly lists, and add them here.',

@@ -93,11 +93,11 @@ test('each fault of the files gets its own advice, and no other', async (t) => {
   }
 });
 
-test('an altered document with its own token and proof is sent back to the sender', async (t) => {
+test('an altered document with its own token and proof is sent back, and its replacement is checked afresh', async (t) => {
   const { reader, token, proof } = await story();
   t.regex(
     await leadOf(reader, { 'a.txt': second, 'a.tsr': token, 'a.txt.proof': proof }),
-    /Ask the sender for the original/,
+    /Ask the sender for the original.*press “Start again”/,
   );
 });
 
