@@ -334,12 +334,12 @@ test('a period shows a document whole if it is unchanged since a time inside, or
   }
 });
 
-test("the period of an invoice is that of its good stamp, whatever a supplier's stamp claims", async (t) => {
+test("an invoice is in the period of its good stamp, and in that of a supplier's earlier stamp", async (t) => {
   const files = { 'a.pdf': await invoiceAfter(stamp) };
   const judge = judgeOf(null, 'yes');
   const countIn = async (from: number, until: number): Promise<number> =>
     (await recordOf(files, { from: april(from), until: april(until) }, judge)).documents.length;
-  t.deepEqual([await countIn(1, 2), await countIn(2, 3), await countIn(3, 4)], [0, 1, 0]);
+  t.deepEqual([await countIn(1, 2), await countIn(2, 3), await countIn(3, 4)], [1, 1, 0]);
 });
 
 test('a stamp whose algorithm is not judged is a remark beside a good one, unless the evidence speaks against it', async (t) => {

@@ -129,8 +129,12 @@ test('a hash-tree renewal may sort the hashes of the data and of the earlier cha
 });
 
 test('a missing root or an aged algorithm costs a record its first date, and hides no damage', (t) => {
-  const toBeSigned = DerReader.whole(trusted.certificate, Tag.sequence).any().bytes;
-  const certificate = sequence(toBeSigned, sequence(oid('1.2.840.10045.4.1')), bitString(own));
+  const sha1 = sequence(oid('1.2.840.10045.4.1'));
+  const body = DerReader.whole(trusted.certificate, Tag.sequence).into(Tag.sequence);
+  const fields: Uint8Array[] = [];
+  while (!body.done) fields.push(body.any().bytes);
+  // A certificate names its algorithm twice, the first time after its version and its serial number.
+  const certificate = sequence(sequence(...fields.with(2, sha1)), sha1, bitString(own));
   const cases = [
     [stamp('sha256', own, { unit: stranger }), /the certificate of "TSA root" is needed/],
     [stamp('sha256', own, { unit: { ...trusted, certificate } }), /"TSA" is signed with SHA-1/],
