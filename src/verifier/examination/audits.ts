@@ -30,7 +30,7 @@ import {
 } from '#evidence/proof/questions.js';
 import type { TaaPool, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
-import { explainRefusal } from '#evidence/messages/render.js';
+import { causeOfRefusal } from '#evidence/proof/sources.js';
 import { kindByName } from '../documents/names.js';
 import type { PrintedEvidence } from '../documents/printed-certificate.js';
 import type { FileKind } from './kinds.js';
@@ -155,11 +155,9 @@ function verifyUnderOwnTaa(
 /** The refusal that stands in place of an answer. Beside single audits it has their exact codes, and otherwise it names the kind of file. */
 export function refusalOfFile({ file, refusal }: SetAside<AuditFile>, files: readonly AuditFile[]): Refusal {
   const { code, cause } = refusal;
-  const message = explainRefusal(refusal).en;
+  const { message } = causeOfRefusal(refusal);
   if (cause === undefined && file.kind === 'doubts') return { codes: ['DOUBTS_UNREADABLE'], message };
-  return cause !== undefined && files.some(isAudit)
-    ? cause
-    : { codes: [code], message: cause?.message ?? message };
+  return cause !== undefined && files.some(isAudit) ? cause : { codes: [code], message };
 }
 
 export const isAudit = ({ kind }: Pick<AuditFile, 'kind'>): boolean =>

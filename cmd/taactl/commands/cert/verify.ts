@@ -305,7 +305,7 @@ function refusalOrError(unreplaced: SetAside<GivenFile>, files: readonly GivenFi
   if (isUnreadable && file.origin === 'attachment') return refusalOfFile(unreplaced, files);
   if (isUnreadable && !answersWithoutAudits(file)) refuseUnreadable(file);
   const standing = refusalOfFile(unreplaced, files);
-  const message = `${file.name}: ${standing.message}`;
+  const message = `${file.name}: ${refusal.cause?.message ?? explainRefusal(refusal).en}`;
   if (isUnreadable) throw usageError(message);
   if (!files.some(isAudit)) throw new CliError(exitCodes.verificationFailed, refusal.code, message);
   return standing;
