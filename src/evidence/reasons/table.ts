@@ -544,10 +544,16 @@ export const reasonTable = {
   REVOCATION_UNKNOWN: cause<Signer>(),
   /** A current CRL was to be fetched, and could not be had. */
   CRL_NOT_FETCHED: cause<Signer>(),
+  /** A CRL that the reader has named lists the certificate, and cannot be verified without the certificate of its CA. */
+  CA_CERTIFICATE_MISSING: cause<Signer>(),
+  /** The loose certificates, CRLs and OCSP responses exceed their limit, so a revocation may be among those that were not read. */
+  TOO_MUCH_VALIDATION_DATA: cause(),
 
   /// Advice
   /** Check again with the CA's current CRL. */
   ADD_CRL: advice('fetchEvidence'),
+  /** Check again with the certificate and the CRL of the TSA's CA, and without other CRLs. */
+  CHECK_WITH_CA_FILES: advice('fetchEvidence'),
   /** The CA's current CRL is older than the stamp, so check again with the next one. */
   ADD_CRL_AFTER: advice<At>('fetchEvidence'),
   /** Check again with newer evidence. */

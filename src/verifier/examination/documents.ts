@@ -58,7 +58,7 @@ export interface DocumentsExamination extends Pick<TokenEvidence, 'partsFor'> {
 /** @throws only what `onProgress` throws */
 export async function examineDocuments(request: DocumentsRequest): Promise<DocumentsExamination> {
   const { evidence, withLog = (_taa: TaaPool, files: FilesOfTaa): TaaEvidence => files } = request;
-  const { folder, renamed, unread, summaries, validationData } = await sortFiles(
+  const { folder, renamed, unread, summaries, validationData, hasUnreadValidationData } = await sortFiles(
     request.folder,
     evidence,
     request,
@@ -70,6 +70,8 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
     roots: request.roots,
     fetchCrl: request.fetchCrl,
     validationData: joinData(request.validationData ?? NO_DATA, validationData),
+    namedCrls: request.validationData?.crls ?? [],
+    hasUnreadValidationData,
     now: Number(posixNsFromTai(request.now, builtinLeapTable) / NS_PER_S),
     taas,
     isUnheard: (token) => request.isUnfetched?.([token], [], [token]) === true,

@@ -43,6 +43,8 @@ export interface SortedFiles {
   readonly summaries: readonly EvidenceSummary[];
   /** Of the loose certificates, CRLs and OCSP responses. */
   readonly validationData: ValidationData;
+  /** These files exceed their limit together. */
+  readonly hasUnreadValidationData: boolean;
 }
 
 export interface SortOptions extends Pick<CheckOptions, 'onProgress'> {
@@ -68,7 +70,7 @@ export async function sortFiles(
   for (const file of isTrusted ? folder.evidence : []) await add(file);
 
   const claimed = claimedDocuments(folder, pairs);
-  const loose = await readValidationFiles(
+  const { found: loose, isIncomplete } = await readValidationFiles(
     mayBeValidationData(folder, pairs).filter((one) => one !== document),
   );
   // A certificate that merely lies nearby, such as the reader's own for TLS, is not worth a line.
@@ -100,6 +102,7 @@ export async function sortFiles(
     unread,
     summaries,
     validationData: joinData(...loose.values()),
+    hasUnreadValidationData: isIncomplete,
   };
 }
 

@@ -38,21 +38,28 @@ function isBundle(file: Uint8Array): boolean {
   return data?.signers.length === 0 && data.content === null && data.bytes.length === file.length;
 }
 
+export interface ValidationFiles {
+  readonly found: ReadonlyMap<DocumentFile, ValidationData>;
+  /** A file that may be a CRL has not fitted any more. */
+  readonly isIncomplete: boolean;
+}
+
 /** @param files the reader's own first, so that a sender's ZIP file cannot use up the room. Never throws */
-export async function readValidationFiles(
-  files: readonly DocumentFile[],
-): Promise<ReadonlyMap<DocumentFile, ValidationData>> {
+export async function readValidationFiles(files: readonly DocumentFile[]): Promise<ValidationFiles> {
   const found = new Map<DocumentFile, ValidationData>();
   let room = MAX_TOTAL_BYTES;
+  let isIncomplete = false;
   for (const file of files) {
     const isMeant = isValidationName(file.name);
     const bytes = await unlessUnreadable(
       withOpenFile(file, async (source) => {
-        if (source.size > Math.min(room, MAX_CRL_BYTES)) return undefined;
+        if (source.size > MAX_CRL_BYTES) return undefined;
         const head = await readBetween(source, 0, HEAD_BYTES);
         const mayBe =
           isMeant || head[0] === Tag.sequence || textOf(head).trimStart().startsWith('-----BEGIN');
-        return mayBe ? source.read(0, source.size) : undefined;
+        const fits = source.size <= room;
+        isIncomplete ||= mayBe && !fits;
+        return mayBe && fits ? source.read(0, source.size) : undefined;
       }),
     );
     const data = bytes && recogniseValidationData(bytes, isMeant);
@@ -60,5 +67,5 @@ export async function readValidationFiles(
     found.set(file, data);
     room -= bytes.length;
   }
-  return found;
+  return { found, isIncomplete };
 }

@@ -96,6 +96,23 @@ export const validitySentences = {
       `${ja}について、最新の失効リスト（CRL）を取得できませんでした`,
     );
   },
+  CA_CERTIFICATE_MISSING: ({ signer }) => {
+    const { en, ja } = certificateOf(signer);
+    return bilingual(
+      `a revocation list (CRL) that you have given names ${en}, and cannot be verified without the certificate of its CA`,
+      `指定した失効リスト（CRL）に${ja}が記載されていますが、認証局の証明書がないため検証できません`,
+    );
+  },
+  TOO_MUCH_VALIDATION_DATA: () =>
+    bilingual(
+      'the certificates and revocation lists among the files exceed 200 MB, so not all of them were read',
+      'ファイルに含まれる証明書と失効リストが 200 MB を超えているため、一部を読み込んでいません',
+    ),
+  CHECK_WITH_CA_FILES: () =>
+    bilingual(
+      "check again with the certificate and the revocation list of the TSA's CA, and without other such lists",
+      'TSA の認証局の証明書と失効リストを指定し、ほかの失効リストは除いて、もう一度検証してください',
+    ),
   ADD_CRL: () =>
     bilingual(
       "check again with the CA's current revocation list (CRL)",

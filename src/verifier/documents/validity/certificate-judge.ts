@@ -2,20 +2,21 @@
  * Adds what certificates, CRLs and OCSP responses say to the answers of the TAAs. The data in a document counts for that document, so this
  * step follows the evidence pools, whose answer about a token is the same for all documents.
  *
- * Invariant: the step takes a Yes away only by a revocation that the unit's own CA has signed, and never gives one. It gives Valid only if no
+ * Invariant: the step takes a Yes away only by a revocation that the unit's own CA has signed, or while a sender may be hiding such a
+ * revocation from it. It never gives a Yes. It gives Valid only if no
  * TAA has anything to say about the token.
  */
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
-import { isYes } from '#evidence/answer/answer.js';
+import { isYes, isCovered } from '#evidence/answer/answer.js';
 import { doubtReasons } from '#evidence/answer/doubt-reasons.js';
 import { chooseNextStep } from '#evidence/answer/next-step.js';
 import type { TokenFacts } from '#evidence/answer/token-facts.js';
 import type { Verdict } from '#evidence/answer/token-verdict.js';
 import { unitName } from '#evidence/answer/tsa-name.js';
-import { hasReason } from '#evidence/reasons/reason.js';
+import { hasReason, type Reason } from '#evidence/reasons/reason.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { decodedText } from '#evidence/token/envelope.js';
 import type { ForeignCertificate } from '#evidence/validity/certificate.js';
@@ -28,12 +29,19 @@ import {
   readValidationData,
   type ValidationData,
 } from '#evidence/validity/validation-data.js';
+import type { Crl } from '#evidence/validity/crl.js';
 import type { TaaEvidence } from '../combine-taas.js';
 import type { ClockVerdict } from '../stamp-row.js';
 import { isStamp, type Found, type StampFinding } from '../stamp.js';
 import { covers, type Stamp } from './covering.js';
 import { FetchedCrls, type FetchCrl } from './fetched-crls.js';
-import { crlNotFetched, verdictOfValidity, withKeyStanding, type Cover } from './verdicts.js';
+import {
+  crlNotFetched,
+  verdictOfValidity,
+  withKeyStanding,
+  withUnreadRevocation,
+  type Cover,
+} from './verdicts.js';
 
 /** What the reader has given for the certificates of TSAs. */
 export interface CertificateOptions {
@@ -46,6 +54,10 @@ export interface CertificateOptions {
 
 export interface CertificateContext extends CertificateOptions {
   readonly validationData: ValidationData;
+  /** Those that the reader has named, so that no sender has invented them. */
+  readonly namedCrls: readonly Crl[];
+  /** The loose files exceed their limit, so the reader's own CRL may be among those that were not read. */
+  readonly hasUnreadValidationData: boolean;
   readonly now: PosixSeconds;
   /** A TAA may know of a key's theft, and have nothing else about its tokens. */
   readonly taas: readonly Pick<TaaEvidence, 'theftOf'>[];
@@ -80,7 +92,8 @@ export class CertificateJudge {
       if (clock !== null && isStamp(finding)) clocks.set(finding, clock);
     const carried = readCarried([...clocked.map(({ finding }) => finding), ...signatures]);
     const data = joinData(this.#context.validationData, carried);
-    if (this.#context.roots === undefined && !hasRevocationData(data)) return clocked;
+    const { roots, hasUnreadValidationData } = this.#context;
+    if (roots === undefined && !hasRevocationData(data) && !hasUnreadValidationData) return clocked;
     const document = await this.#withFetched([...clocks.keys()], data);
     const judged = new Map<StampFinding, ClockVerdict>();
     // Only stamps that are judged already can cover another, so no two stamps vouch for each other.
@@ -110,6 +123,18 @@ export class CertificateJudge {
     return { validator: new StampValidator(roots, joinData(...all)), unfetched };
   }
 
+  /** A sender can leave out the certificate of the CA, under which the reader's CRL would verify, or crowd that CRL out. */
+  #findUnreadRevocation(registered: readonly ForeignCertificate[], validator: StampValidator): Reason | null {
+    const { namedCrls, hasUnreadValidationData } = this.#context;
+    if (hasUnreadValidationData) return { code: 'TOO_MUCH_VALIDATION_DATA' };
+    const isListed = (certificate: ForeignCertificate): boolean =>
+      namedCrls
+        .filter(({ issuerName }) => issuerName.key === certificate.issuerName.key)
+        .some((crl) => crl.statusOf(certificate).revocation !== null);
+    const unit = registered.find((one) => isListed(one) && validator.issuersOf(one).length === 0);
+    return unit === undefined ? null : { code: 'CA_CERTIFICATE_MISSING', signer: unit.subjectName.label };
+  }
+
   async #judgeStamp(
     stamp: Stamp,
     clock: ClockVerdict,
@@ -120,7 +145,11 @@ export class CertificateJudge {
     const { token } = stamp;
     if (isOfRegisteredKey(clock)) {
       const registered = readValidationData(clock.facts.certificates).certificates;
-      return withKeyStanding(clock, judgeRegisteredKey(validator, registered, token.seconds, now), covering);
+      const standing = judgeRegisteredKey(validator, registered, token.seconds, now);
+      const gap = this.#findUnreadRevocation(registered, validator);
+      if (gap !== null && isCovered(clock.answer) && !clock.facts.isRecorded && !('revoked' in standing))
+        return withUnreadRevocation(clock, gap);
+      return withKeyStanding(clock, standing, covering);
     }
     if (roots === undefined || !isUnknownToTaas(clock) || isUnheard(token)) return clock;
     const validity = validator.validate(
@@ -141,6 +170,13 @@ export class CertificateJudge {
           isOfUnknownTsa: true,
         };
     }
+    if (validity.is === 'valid' && this.#context.hasUnreadValidationData)
+      return {
+        ...named,
+        answer: 'notShown',
+        reasons: [{ code: 'TOO_MUCH_VALIDATION_DATA' }, { code: 'CHECK_WITH_CA_FILES' }],
+        isOfUnknownTsa: true,
+      };
     const unheard = unfetched.get(stamp);
     const lacksCrl = unheard !== undefined && (validity.is === 'valid' || validity.is === 'unknown');
     return { ...named, ...(lacksCrl ? crlNotFetched(unheard) : verdictOfValidity(validity, covering)) };

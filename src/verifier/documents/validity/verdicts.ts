@@ -72,6 +72,13 @@ function objectingVerdict(verdict: Verdict, isCompromised: boolean, cause: Reaso
   };
 }
 
+/** For a Yes without a record, if a revocation may be hidden from the check. */
+export const withUnreadRevocation = (verdict: Verdict, cause: Reason): ClockVerdict => ({
+  ...objectingVerdict(verdict, false, cause),
+  answer: 'notShown',
+  reasons: [cause, { code: 'CHECK_WITH_CA_FILES' }],
+});
+
 /** The answer for a token whose TSA no TAA knows. */
 export function verdictOfValidity(validity: StampValidity, covers: readonly Cover[]): ClockVerdict {
   return { ...outcomeOf(validity, covers), isOfUnknownTsa: true };

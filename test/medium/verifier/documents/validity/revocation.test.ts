@@ -10,6 +10,7 @@ import { DAY, DAY_S, NS_PER_S } from '#base/time/types.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { Verifier } from '#verifier/index.js';
+import { MAX_CRL_BYTES } from '#evidence/validity/crl.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
 import { Holder, inPem, type Revoked } from '../../../../support/evidence/openssl-ca.js';
@@ -27,6 +28,7 @@ import {
   type Files,
 } from '../../../../support/verifier/validity.js';
 import { optIn, publishedEvidence } from '../../../../support/evidence/coverage.js';
+import { requestFor } from '../../../../support/verifier/documents/documents.js';
 
 /** An invoice is stamped by one unit, and a minute later by a second. Three days later, the CA revokes. */
 async function makeWorld(t: ExecutionContext, records: boolean) {
@@ -108,6 +110,41 @@ test('a recorded token keeps its Yes after a compromise, with the warning about 
   t.deepEqual(
     said.warnings.map(({ code }) => code),
     ['stolenKey'],
+  );
+});
+
+test("a token gets no Yes while the reader's CRL lists its unit, and the certificate of the CA is missing", async (t) => {
+  const { ca, unit, stampedAt, log, crl, current, question } = await makeWorld(t, false);
+  const document = bytesOf('invoice');
+  const token = tsaOf(unit, stampedAt)(requestFor(document));
+  const evidence = await publishedEvidence(log);
+  const answerWith = async (...files: readonly Uint8Array[]) => {
+    const verifier = new Verifier({
+      ...question,
+      fingerprint: hashGenesisFile(question.genesis).fingerprint,
+    });
+    for (const file of [evidence, ...files]) verifier.addEvidence(file);
+    return verifier.checkDocument({ name: 'a', bytes: document, token }, new Date(1000 * question.now));
+  };
+  t.like(await answerWith(ca.crl(current)), { answer: 'yes' });
+  t.like(await answerWith(crl()), {
+    answer: 'notShown',
+    reasonCodes: ['CHECK_WITH_CA_FILES', 'CA_CERTIFICATE_MISSING'],
+  });
+  t.like(await answerWith(crl(), ca.certificate), { answer: 'inDoubt' });
+});
+
+test("a sender's files cannot crowd out the reader's CRL", async (t) => {
+  const { ca, invoice, proof, crl, question } = await makeWorld(t, false);
+  // Text may surround the blocks of such a file, and counts towards the limit.
+  const junk = Buffer.alloc(MAX_CRL_BYTES, ' ');
+  junk.write(ca.pem);
+  const flood = Object.fromEntries([1, 2, 3, 4].map((n) => [`a${n}.crt`, junk]));
+  const files = { ...flood, 'b.pdf': invoice, 'b.pdf.proof': proof, 'z.crl': crl() };
+  const results = (await checkFiles(t, files, question, ['-o', 'json'])).documents();
+  t.like(
+    results.find(({ file }) => file.endsWith('b.pdf')),
+    { answer: 'notShown', reasonCodes: ['CHECK_WITH_CA_FILES', 'TOO_MUCH_VALIDATION_DATA'] },
   );
 });
 
