@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { PassThrough } from 'node:stream';
 import test from 'ava';
-import { healthStatus } from '#agent/core/health.js';
+import { closureToReport, healthStatus } from '#agent/core/health.js';
 import { OtherProgramWatch } from '#agent/core/other-program.js';
 import { outputStatus, statusAt } from '#agent/core/status.js';
 import { createStatusServer } from '#agent/outputs/status-server.js';
@@ -110,6 +110,19 @@ test('a metric of the agent that throws gives the status 500 and one log line, a
 test('an agent that is ending is unhealthy while its gate finishes the last requests', (t) => {
   const { status, snapshot, clocks } = observation(60_000, null);
   t.like(healthStatus(status, { ...snapshot, isDraining: true }, clocks), { code: 'AGENT_STOPPED' });
+});
+
+test('the TAA is told of a fault of the gate, but not of a used-up quota or of an agent that is ending', (t) => {
+  const reported = ({ status, snapshot, clocks }: Observation) =>
+    closureToReport(healthStatus(status, snapshot, clocks));
+  const open = observation(60_000, null);
+  t.is(reported(open), null);
+  for (const gateFault of ['TOKEN_NOT_STORED', 'TOKENS_NOT_RECORDED', 'NO_REGISTERED_SIGNER'] as const) {
+    const snapshot = { ...open.snapshot, tokens: { closed: null, findings: [], recording: null, gateFault } };
+    t.is(reported({ ...open, snapshot }), gateFault);
+    t.is(reported({ ...open, snapshot: { ...snapshot, isDraining: true } }), null);
+  }
+  t.is(reported(observation(60_000, 'TOKEN_QUOTA_EXCEEDED')), null);
 });
 
 test('a gate for which no node has named a quota is unhealthy', (t) => {

@@ -1,7 +1,7 @@
 /** A client gives no permission while the host's chrony.conf allows a faster slew than its time bound covers. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
-import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -304,6 +304,23 @@ test.serial('a chrony that is installed or purged while the client runs is notic
   pretendUsualChronyFiles(t, file);
   const poll = watchFile(t, file, { file: undefined });
   t.deepEqual(await poll(null, FAST, FAST, null, null), ['unlimited', 'fast', 'unlimited']);
+});
+
+test.serial('one usual file that limits the slew does not make up for the other', async (t) => {
+  const debian = writeDefaultChronyFile(t);
+  const rhel = join(dirname(debian), 'rhel');
+  pretendUsualChronyFiles(t, debian, rhel);
+  writeFileSync(debian, SLOW);
+  t.deepEqual(await watchFile(t, rhel, { file: undefined })(FAST, SLOW, SLOW), ['fast', 'slow']);
+  t.deepEqual(await watchFile(t, debian, { file: undefined })(FAST), ['fast']);
+});
+
+test.serial('a usual folder that cannot be entered counts as an unreadable file', async (t) => {
+  // Root enters a folder of any mode, so a link to itself stands for the folder that only chrony's group may enter.
+  const folder = join(dirname(writeDefaultChronyFile(t)), 'closed');
+  symlinkSync(folder, folder);
+  pretendUsualChronyFiles(t, join(folder, 'chrony.conf'));
+  t.like(await judgeSlew({ file: undefined }), [{ kind: 'unreadable' }]);
 });
 
 test.serial('a program that Node does not permit to look into /etc sees no chrony file, and goes on', (t) => {

@@ -131,8 +131,9 @@ export const panelStories: Readonly<Record<string, PanelStory>> = {
       [tokyo('taa_audit_devices', 'state="expired"')]: steady(1),
       [tokyo('taa_audit_devices', 'state="failed"')]: steady(2),
       [tokyo('taa_audit_devices', 'state="stopped"')]: steady(4),
+      [tokyo('taa_audit_devices', 'state="closed"')]: steady(8),
     },
-    faulty: { TSAs: 3 },
+    faulty: { TSAs: 11 },
   },
   'What is wrong?': {
     healthy: {},
