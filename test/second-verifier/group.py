@@ -48,9 +48,10 @@ def _thefts_of(key: bytes | None, doubts: Doubts) -> list[dict]:
 def _with_thefts(evidence: Evidence, key: bytes | None, reports: list[Doubts]) -> Evidence:
     """Adds a theft of the key that only another device's doubts report: in a newer file, or in one of another history."""
     def in_force(report: Doubts) -> list[dict]:
-        withdrawn = {(doubt["id"], doubt["reported"]) for later in reports if later.as_of > report.as_of
-                     for doubt in later.entries if doubt.get("amendment", {}).get("kind") == "withdrawn"}
-        return [doubt for doubt in _thefts_of(key, report) if (doubt["id"], doubt["reported"]) not in withdrawn]
+        withdrawals = [doubt for later in reports if later.as_of > report.as_of
+                       for doubt in later.entries if doubt.get("amendment", {}).get("kind") == "withdrawn"]
+        return [theft for theft in _thefts_of(key, report)
+                if not any(one.get("key") == theft["key"] and one["amendment"]["time"] >= theft["reported"] for one in withdrawals)]
 
     own = evidence.doubts
     newer = [one for one in reports if (own is None or one.as_of > own.as_of or one.recoveries != own.recoveries) and in_force(one)]

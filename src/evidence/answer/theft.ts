@@ -3,7 +3,6 @@
 import type { TaiNs } from '#base/time/types.js';
 import { isAboutKey, isWithdrawn, type Doubt } from '../doubts/doubt.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
-import { isSameDoubt } from '../doubts/known-doubts.js';
 
 /** A report in force that a unit's key was stolen. */
 export interface Theft {
@@ -22,9 +21,16 @@ export function theftAmong(doubts: readonly Doubt[], key: Uint8Array): { readonl
   return theft === undefined ? {} : { theftReportedAt: theft.reported };
 }
 
-/** Whether a file that is newer than `asOf` shows that people have withdrawn this report. */
-export const isWithdrawnSince = (theft: Doubt, asOf: TaiNs, files: readonly VerifiedDoubts[]): boolean =>
-  files
-    .filter((file) => file.asOf > asOf)
-    .flatMap(({ doubts }) => doubts)
-    .some((doubt) => isWithdrawn(doubt) && isSameDoubt(doubt, theft) && doubt.reported === theft.reported);
+/**
+ * Whether a file that is newer than `asOf` shows that people have since withdrawn the theft of this key. A report that a recovery has lost
+ * has no id to withdraw, so people report the key again and withdraw that.
+ */
+export function isWithdrawnSince(
+  { key, reported }: Doubt,
+  asOf: TaiNs,
+  files: readonly VerifiedDoubts[],
+): boolean {
+  const isLaterWithdrawal = (doubt: Doubt): boolean =>
+    key !== null && isAboutKey(doubt, key) && isWithdrawn(doubt) && (doubt.amendment?.time ?? 0n) >= reported;
+  return files.some((file) => file.asOf > asOf && file.doubts.some(isLaterWithdrawal));
+}
