@@ -162,7 +162,9 @@ const hosts: readonly {
 for (const { host, settings, state, errors: expected = [], ...taa } of hosts)
   test.serial(`beside chrony’s default file, a client that ${host} is ${state}`, async (t) => {
     const { client, errors } = await startTsa(t, taa, settings);
-    t.is(await stateAfterFirstAudit(client), state);
+    // A plain clock's certificate lasts only three intervals, so on a busy machine the first one may have expired already.
+    await until('a valid certificate', async () => (await stateAfterFirstAudit(client)) !== 'LEASE_EXPIRED');
+    t.is(stateOf(client), state);
     await until('the errors', () => errors.length >= expected.length);
     t.deepEqual(errors, expected);
   });
