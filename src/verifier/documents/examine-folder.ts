@@ -1,6 +1,7 @@
 /** Examines each document of a folder together with the stamp files that belong to it. */
 
 import { hexOf } from '#base/bytes.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import { lacksOnlyStamp, type Examined } from './examine.js';
@@ -91,7 +92,7 @@ export async function* examineFolder(
     for (const { stampFile, isMatched } of own)
       if (!counting.has(stampFile))
         ignored.set(stampFile, isMatched ? notCountedFor(file.name) : namedAfterOther(baseName(file.name)));
-    return examined;
+    return { ...examined, claimedTimes: [...(examined.claimedTimes ?? []), ...pairs.claimedTimesOf(file)] };
   };
 
   const examine = async (
@@ -129,6 +130,8 @@ export async function* examineFolder(
     const contents: PackedFile[] = [];
     const lines: ExaminedFile[] = [];
     const warnings: [file: string, Warning][] = [];
+    /** A file that has no line of its own brings the ZIP file into its periods. */
+    const claimedTimes: (readonly TaiNs[])[] = [outer.claimedTimes ?? []];
     let isAnyUnread = false;
     for (const entry of entries) {
       const inner = documents.has(entry) ? await examine(entry, stampsOfZip) : undefined;
@@ -136,6 +139,7 @@ export async function* examineFolder(
       const path = entry.name.slice(zip.name.length + 1);
       contents.push({ file: path, sha256 });
       if (inner === undefined) continue;
+      if (inner.findings.every(lacksOnlyStamp)) claimedTimes.push(inner.claimedTimes ?? []);
       // A password, for example, does not keep the stamp of the ZIP file from covering its files.
       if (inner.isUnread === true && !inner.findings.some(isStamp)) {
         isAnyUnread = true;
@@ -150,6 +154,7 @@ export async function* examineFolder(
         ...outer,
         findings: outer.findings.map((one) => ({ ...one, remarks: one.remarks ?? remarks })),
         warnings: [...(outer.warnings ?? []), ...warningsOfContents(warnings)],
+        claimedTimes: claimedTimes.flat(),
         contents,
       },
       ...lines,

@@ -53,7 +53,7 @@ export interface Examination {
 }
 
 export interface Examined {
-  /** The times of all stamps that match the document, also of those that do not count for it. */
+  /** The times of all stamps that match the document or are named after it, also of those that do not count for it. */
   readonly claimedTimes?: readonly TaiNs[];
   readonly findings: readonly StampFinding[];
   readonly signatures?: readonly BareSignature[];

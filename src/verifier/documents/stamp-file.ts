@@ -3,6 +3,8 @@
 import { latin1Of } from '#base/bytes.js';
 import { oid, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
+import type { TaiNs } from '#base/time/types.js';
+import { readToken } from '#evidence/time-stamp-token.js';
 import { decodedText, isPadding, MAX_TOKEN_BYTES, openEnvelope } from '#evidence/token/envelope.js';
 import { tokenFaults } from '#evidence/token/faults.js';
 import { readTstInfo, unlessMalformed } from '#evidence/token/tst-info.js';
@@ -105,4 +107,10 @@ export function imprintOf(file: StampFile): Imprint | null {
         isShakeOfMlDsa: imprint.isShakeOfMlDsa === true,
       }
     : null;
+}
+
+/** The time that a token states; null if the token is damaged. */
+export function timeOfToken(bytes: Uint8Array): TaiNs | null {
+  const token = readToken(bytes);
+  return 'fault' in token ? null : token.time;
 }

@@ -142,7 +142,7 @@ class StampChoice {
     const outsiders = await this.#chooseOutsiders(candidates.filter(isOutsider), hasOwnStamp);
     const beside = linksOf(own.filter((voice) => !isOverruled(voice)));
     return {
-      links: await this.#withinLimit(beside, linksOf(outsiders), hasOwnStamp),
+      links: await this.#withinLimit(beside, outsiders, hasOwnStamp),
       mismatched: linksOf(own.filter(isOverruled)),
       isDated: [...own, ...outsiders].some((voice) => voice.link !== undefined && isGood(voice)),
     };
@@ -197,10 +197,10 @@ class StampChoice {
   /** Neither copies of one stamp file nor a flood of outsiders push a document over the limit of its stamps. */
   async #withinLimit(
     beside: readonly Link[],
-    outsiders: readonly Link[],
+    outsiders: readonly Voice[],
     hasOwnStamp: boolean,
   ): Promise<readonly Link[]> {
-    const all = [...beside, ...outsiders];
+    const all = [...beside, ...linksOf(outsiders)];
     if (all.length <= MAX_SIGNATURES) return all;
     const byContents = new Map<string, Link>();
     for (const link of all) {
@@ -209,8 +209,9 @@ class StampChoice {
       if (!byContents.has(contents)) byContents.set(contents, link);
     }
     const distinct = [...byContents.values()];
-    const isFlood = distinct.length > MAX_SIGNATURES && hasOwnStamp;
-    return isFlood ? distinct.filter((link) => !this.#candidates.isOutsider(link)) : distinct;
+    const good = this.#goodOwnStamp === null ? linksOf(outsiders.filter(isGood)).slice(0, 1) : [];
+    const isFlood = distinct.length > MAX_SIGNATURES && (hasOwnStamp || good.length > 0);
+    return isFlood ? [...distinct.filter((link) => !this.#candidates.isOutsider(link)), ...good] : distinct;
   }
 
   /** The findings of each stamp file. Only as many are in memory as a document may have. */

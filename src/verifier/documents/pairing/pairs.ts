@@ -12,6 +12,7 @@
  * Pairing proves nothing. Every pair is compared when its document is examined, and ./counting.ts then decides which pairs count.
  */
 
+import type { TaiNs } from '#base/time/types.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import { hasStamps } from '../signatures/cades.js';
 import { signedContent, type Link } from './detached.js';
@@ -34,7 +35,7 @@ import {
 import { recall, recallWith } from '../memory.js';
 import { unlessUnreadable } from '../outcomes.js';
 import { withOpenFile, type DocumentFile } from '../source.js';
-import { imprintOf, readStampFile } from '../stamp-file.js';
+import { imprintOf, readStampFile, timeOfToken } from '../stamp-file.js';
 import type { Imprint } from '../stamp.js';
 
 export interface Pairs {
@@ -46,6 +47,8 @@ export interface Pairs {
   readonly remarks: ReadonlyMap<DocumentFile, readonly Reason[]>;
   /** For a stamp file that matches no file: the document after which it is named, and which another stamp file matches. */
   readonly namedAfter: ReadonlyMap<DocumentFile, DocumentFile>;
+  /** The times of the tokens that found no file by their name, and that match the file or are named after it, whichever file got them. */
+  readonly claimedTimesOf: (file: DocumentFile) => readonly TaiNs[];
   /** The token files and detached signatures. */
   readonly stampFiles: ReadonlySet<DocumentFile>;
   /** Those that the pairing has computed, so that no file is hashed twice. */
@@ -72,6 +75,8 @@ function isFromOtherZip(
 interface Detached {
   readonly file: DocumentFile;
   readonly imprint: Imprint | null;
+  /** The time that a token states. */
+  readonly time: TaiNs | null;
   readonly isSignature: boolean;
   readonly hasStamps: boolean;
 }
@@ -111,6 +116,7 @@ export async function pairFiles(
     bareLinks: pairing.bareLinks(stamps),
     remarks: pairing.remarks,
     namedAfter: pairing.namedAfter,
+    claimedTimesOf: (file) => pairing.claimedTimes.get(file)?.flat() ?? [],
     stampFiles,
     digests,
   };
@@ -129,9 +135,10 @@ function readDetached(file: DocumentFile): Promise<Omit<Detached, 'file'> | null
     const imprint = read && imprintOf(read);
     if (read?.is === 'cades')
       return read.data.content === null
-        ? { imprint, isSignature: true, hasStamps: hasStamps(read.data) }
+        ? { imprint, time: null, isSignature: true, hasStamps: hasStamps(read.data) }
         : null;
-    return imprint && { imprint, isSignature: false, hasStamps: true };
+    if (read?.is !== 'token' || imprint === null) return null;
+    return { imprint, time: timeOfToken(read.bytes), isSignature: false, hasStamps: true };
   });
 }
 
@@ -151,6 +158,9 @@ class Pairing {
   readonly links = new Map<DocumentFile, Link[]>();
   readonly remarks = new Map<DocumentFile, readonly Reason[]>();
   readonly namedAfter = new Map<DocumentFile, DocumentFile>();
+  readonly claimedTimes = new Map<DocumentFile, (readonly TaiNs[])[]>();
+  /** By the first of identical files. They share one list, since there may be thousands of them with a token each. */
+  readonly #timesOfCopies = new Map<DocumentFile, TaiNs[]>();
   readonly #folder: Pick<Folder, 'containers'>;
   readonly #files: readonly DocumentFile[];
   /** By the name under which several files were given, those of them that bear another name now. */
@@ -193,6 +203,7 @@ class Pairing {
     let matches = imprint === null ? [] : await this.#searchWhole(imprint);
     if (matches.length === 0 && imprint !== null && !isFullName && !stamp.isSignature)
       matches = await this.#searchParts(imprint);
+    if (stamp.time !== null) this.#claim(stamp.time, namesakes, matches);
     const nearest = nearestTo(stampFile, matches.some(isAsked) ? matches.filter(isAsked) : matches);
     const match = nearest.find((file) => !this.#matched.has(file)) ?? nearest[0];
     if (isFullName) {
@@ -302,6 +313,17 @@ class Pairing {
       for (const document of isFullName ? files : []) addTo(bare, document, { stampFile });
     }
     return bare;
+  }
+
+  /** An added copy or stamp may decide which file gets a token, but not in which period a document appears. */
+  #claim(time: TaiNs, namesakes: readonly DocumentFile[], matches: readonly DocumentFile[]): void {
+    for (const file of namesakes) addTo(this.claimedTimes, file, [time]);
+    const [first] = matches;
+    if (first === undefined) return;
+    const times = this.#timesOfCopies.get(first) ?? [];
+    this.#timesOfCopies.set(first, times);
+    if (times.length === 0) for (const file of matches) addTo(this.claimedTimes, file, times);
+    times.push(time);
   }
 
   #isMatchedBeside(file: DocumentFile): boolean {

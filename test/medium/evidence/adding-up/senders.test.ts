@@ -8,6 +8,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { DAY, HOUR, MINUTE, NS_PER_MS, taiNs } from '#base/time/types.js';
 import { decodeEvidenceFile, encodeEvidenceFile, verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { MAX_CERTIFICATE_BYTES } from '#evidence/moment/units.js';
+import { MAX_SIGNATURES } from '#verifier/documents/limits.js';
 import { Verifier } from '#verifier/index.js';
 import {
   INVOICE,
@@ -49,7 +50,8 @@ function readerOf(t: ExecutionContext, ...taas: readonly ServedTsa[]) {
     const ran = await taactl(args, { XDG_CACHE_HOME: join(root, 'cache') }).finally(() => now.mock.restore());
     const { documents } = ran.json() as { documents: readonly Record<string, unknown>[] };
     const invoice = documents.find(({ file }) => String(file).endsWith('invoice'));
-    return { code: ran.code, ...invoice } as Record<string, unknown>;
+    const lines = documents.map(({ file }) => file);
+    return { code: ran.code, lines, ...invoice } as Record<string, unknown>;
   };
 }
 
@@ -305,3 +307,67 @@ test.serial(
     t.like(await readerOf(t, tsa)(null, files), { answer: 'yes' });
   },
 );
+
+test.serial('a flood of self-made stamps takes no Yes from a token in a folder of tokens', async (t) => {
+  const tsa = new ServedTsa().join();
+  tsa.audits(2);
+  const token = tsa.stamp();
+  tsa.audits(2);
+  const unit = newUnit('Self-made TSA');
+  const flood = Array.from({ length: MAX_SIGNATURES }, (_, i) => stampAt(unit, tsa.now + BigInt(i) * MINUTE));
+  const files = {
+    'tsa.evidence': await publishedEvidence(tsa),
+    'tokens/invoice.tsr': token,
+    'sent.zip': zipOf(flood.map((stamp, i) => [`${i}.tsr`, stamp])),
+  };
+  t.like(await readerOf(t, tsa)(null, files), { answer: 'yes' });
+});
+
+const EDITED = Buffer.from('an edited invoice');
+
+/** What the reader has of March 2020, and what a sender adds. `stamp` gives a later token with a Yes. */
+const laterStamps: readonly {
+  move: string;
+  line: string;
+  files: (early: Uint8Array, stamp: (bytes: Uint8Array) => Uint8Array) => Files;
+}[] = [
+  {
+    move: 'a copy that takes the token',
+    line: 'docs/invoice',
+    files: (early, stamp) => ({
+      'docs/invoice': INVOICE,
+      'tokens/invoice.tsr': early,
+      'acme/copy': INVOICE,
+      'tokens/new/a.tsr': stamp(INVOICE),
+    }),
+  },
+  {
+    move: 'a stamp of the edited document',
+    line: 'docs/a.txt',
+    files: (early, stamp) => ({ 'docs/a.txt': EDITED, 'docs/a.tsr': early, 'sender/x.tsr': stamp(EDITED) }),
+  },
+  {
+    move: 'a stamp of the ZIP file',
+    line: 'docs.zip',
+    files: (early, stamp) => {
+      const zip = zipOf([['invoice', INVOICE]]);
+      return { 'docs.zip': zip, 'tokens/invoice.tsr': early, 'sender/x.tsr': stamp(zip) };
+    },
+  },
+];
+
+for (const { move, line, files } of laterStamps)
+  test.serial(`${move} takes no document out of the period of its token`, async (t) => {
+    const tsa = new ServedTsa().join();
+    const early = tsa.stamp(1_585_000_000n * 10n ** 9n);
+    tsa.audits(2);
+    const given = files(early, (bytes) => stampAt(tsa.unit, tsa.now, bytes));
+    tsa.audits(2);
+    const all = {
+      ...given,
+      invoice: Buffer.from('another document'),
+      'tsa.evidence': await publishedEvidence(tsa),
+    };
+    const { lines } = await readerOf(t, tsa)(null, all, '--until', '2020');
+    t.true((lines as string[]).some((file) => file.endsWith(line)));
+  });

@@ -201,10 +201,10 @@ test("check exits with 0 for a supplier's invoice under the company's own stamp"
   const ran = await taactl(['check', file, ...flags, '-o', 'json']);
   t.like(ran.json(), { totals: { noEvidence: 1 }, documents: [{ integrity: 'unchanged', rows: [0, 1] }] });
   t.is(ran.code, 0);
-  t.regex(
-    (await taactl(['check', file, ...flags, '--until', '2026-04'])).out,
-    /not listed: 1 document with 2 stamps/,
-  );
+  const until = async (month: string) => (await taactl(['check', file, ...flags, '--until', month])).out;
+  t.regex(await until('2026-03'), /not listed: 1 document with 2 stamps/);
+  // The supplier's stamp claims April, and the company's later stamp must not hide the invoice there.
+  t.regex(await until('2026-04'), /^1 document: 1 Yes/m);
 });
 
 test('check counts a document and its token as one, passes over litter and its own files, and writes a report', async (t) => {

@@ -23,8 +23,8 @@ export const newUnit = (name = 'Example TSA'): Unit =>
 /** The document that every token of these tests is for. */
 export const INVOICE = Buffer.from('invoice');
 
-export const stampAt = (unit: Unit, time: bigint): Uint8Array =>
-  answerTimeStampRequest(requestFor(INVOICE), unit, time - 37n * NS_PER_S);
+export const stampAt = (unit: Unit, time: bigint, document: Uint8Array = INVOICE): Uint8Array =>
+  answerTimeStampRequest(requestFor(document), unit, time - 37n * NS_PER_S);
 
 export const readToken = (token: Uint8Array): TimeStampToken => readTimeStampToken(token) as TimeStampToken;
 
