@@ -26,7 +26,7 @@ test('the newest entry of the changelog tells of each intended difference', (t) 
 });
 
 for (const entry of intendedDifferences)
-  test(`the difference "${entry.changelog}" is intended in its example, and in no neighbouring story`, async (t) => {
+  test(`the difference "${entry.changelog}" is intended in ${JSON.stringify(entry.example)}, and in no neighbouring story`, async (t) => {
     t.timeout(600_000);
     t.deepEqual(await flawsOf(entry), []);
   });

@@ -10,6 +10,7 @@ import { intend, type IntendedDifference } from './intended-difference.js';
 export const INTENDED_SINCE = '49ea5bf64';
 
 const uneventful = { kind: 'stories', title: 'nothing happens around it' } as const;
+const noWithoutRecovery = { kind: 'histories', seed: 32 } as const;
 
 const sameAnswers = [
   { before: 'yes', after: 'yes' },
@@ -46,7 +47,19 @@ const noAfterRecovery = intend({
   ],
   change: ({ current: { judgement } }) => judgement?.ok === true && judgement.mayBeForbidden === true,
   example: { kind: 'histories', seed: 28 },
-  neighbours: [uneventful, { kind: 'histories', seed: 331 }],
+  neighbours: [uneventful, noWithoutRecovery],
+});
+
+/** The same rule for one of two hosts that share a unit. The answer about the pair stays. */
+const hostsNoAfterRecovery = intend({
+  changelog: noAfterRecovery.changelog,
+  subject: 'answer',
+  circumstances: ({ facts, evidence }) => facts.hasRecovery === true && evidence !== 'from the log',
+  verdicts: [{ before: 'notShown', after: 'notShown' }],
+  change: ({ fields, current: { judgement } }) =>
+    fields.includes('judgement.group') && judgement?.ok === true && judgement.unexplained === 'recovery',
+  example: { kind: 'histories', seed: 331 },
+  neighbours: [uneventful, noWithoutRecovery],
 });
 
 const wordsAfterRecovery = intend({
@@ -58,7 +71,7 @@ const wordsAfterRecovery = intend({
     evidence.startsWith('early and ') ||
     current.headline.includes('the cluster was recovered, and no current doubts'),
   example: { kind: 'histories', seed: 40 },
-  neighbours: [uneventful, { kind: 'histories', seed: 331 }],
+  neighbours: [uneventful, noWithoutRecovery],
 });
 
 const earlierHistoryKnowsLess = intend({
@@ -72,12 +85,13 @@ const earlierHistoryKnowsLess = intend({
   change: ({ evidence, releasedWith }) =>
     releasedWith(evidence === 'early and other' ? 'other' : 'own') === 'provisional',
   example: { kind: 'histories', seed: 122 },
-  neighbours: [uneventful, { kind: 'histories', seed: 331 }],
+  neighbours: [uneventful, noWithoutRecovery],
 });
 
 export const intendedDifferences: readonly IntendedDifference[] = [
   adviceInHeadline,
   noAfterRecovery,
+  hostsNoAfterRecovery,
   wordsAfterRecovery,
   earlierHistoryKnowsLess,
 ];
