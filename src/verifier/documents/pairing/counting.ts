@@ -65,6 +65,9 @@ const isGood = ({ integrity }: Pick<Voice, 'integrity'>): boolean => integrity =
 const isBroken = ({ integrity, hasStamp }: Voice): boolean => integrity === 'altered' || !hasStamp;
 const linksOf = (voices: readonly Voice[]): readonly Link[] => voices.flatMap(({ link }) => link ?? []);
 
+const byClaimedTime = (a: Link, b: Link): number =>
+  Number(a.claimedTime ?? Infinity) - Number(b.claimedTime ?? Infinity);
+
 /** Only the judge knows the certificate of a token that carries none. */
 const mayBeAltered = (finding: StampFinding): boolean =>
   isAltered(finding) || (isStamp(finding) && checkSignature(finding.token, []) !== 'sound');
@@ -100,7 +103,10 @@ class StampChoice {
       .filter(({ claimsDocument }) => claimsDocument === true)
       .map(({ stampFile }) => stampMismatch(baseName(stampFile.name)));
     const matching = this.#first.examined.findings.filter(isStamp).filter(({ fault }) => fault === null);
-    const claimedTimes = matching.map(({ time }) => time);
+    const claimedTimes = [
+      ...matching.map(({ time }) => time),
+      ...this.#ofCopies.flatMap(({ claimedTime }) => claimedTime ?? []),
+    ];
     return {
       links,
       examined: { ...examined, claimedTimes, warnings: [...warnings, ...(examined.warnings ?? [])] },
@@ -209,7 +215,10 @@ class StampChoice {
       if (!byContents.has(contents)) byContents.set(contents, link);
     }
     const distinct = [...byContents.values()];
-    const good = this.#goodOwnStamp === null ? linksOf(outsiders.filter(isGood)).slice(0, 1) : [];
+    const good =
+      this.#goodOwnStamp === null
+        ? linksOf(outsiders.filter(isGood)).toSorted(byClaimedTime).slice(0, 1)
+        : [];
     const isFlood = distinct.length > MAX_SIGNATURES && (hasOwnStamp || good.length > 0);
     return isFlood ? [...distinct.filter((link) => !this.#candidates.isOutsider(link)), ...good] : distinct;
   }

@@ -1,5 +1,6 @@
 /** Compares a token file or a detached signature with the document that it was paired with. */
 
+import type { TaiNs } from '#base/time/types.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import { examineSignatures } from '../signatures/cades.js';
 import type { Digests } from './digests.js';
@@ -33,6 +34,8 @@ export interface Link {
   readonly claimsDocument?: boolean;
   /** It matches another file that was given under the same name. */
   readonly isOfTwin?: true;
+  /** The time that a matching token states. Nothing has verified it. */
+  readonly claimedTime?: TaiNs;
   readonly remarks?: readonly Reason[] | undefined;
 }
 

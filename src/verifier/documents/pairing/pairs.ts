@@ -3,7 +3,7 @@
  *
  * 1. A file after which it is named, and which matches it.
  * 2. A file whose full name it bears, although it does not match. Otherwise a copy of the original would hide an alteration.
- * 3. Any file that matches it, and of identical files the nearest.
+ * 3. Any file that matches it, and of identical files the nearest, and then the one after which it is named.
  * 4. A file after which it is named, beside it or one folder up, and which no other stamp file matches.
  *
  * A file that was given under the name of a stamped file, and that has no stamp file of its own, is compared with that file's stamps.
@@ -30,6 +30,7 @@ import {
   isTokenName,
   mayBeStampName,
   namesakeFinder,
+  withoutExtension,
   type Namesakes,
 } from '../names.js';
 import { recall, recallWith } from '../memory.js';
@@ -154,6 +155,14 @@ function nearestTo({ name }: DocumentFile, files: readonly DocumentFile[]): read
   }
 }
 
+/** Of identical files, those whose name the stamp file bears, or else all. So an added token cannot swap the tokens of two files. */
+function namedAmong(stampFile: DocumentFile, files: readonly DocumentFile[]): readonly DocumentFile[] {
+  if (files.length < 2) return files;
+  const stem = withoutExtension(baseName(stampFile.name));
+  const named = files.filter(({ name }) => [baseName(name), withoutExtension(baseName(name))].includes(stem));
+  return named.length > 0 ? named : files;
+}
+
 class Pairing {
   readonly links = new Map<DocumentFile, Link[]>();
   readonly remarks = new Map<DocumentFile, readonly Reason[]>();
@@ -203,8 +212,12 @@ class Pairing {
     let matches = imprint === null ? [] : await this.#searchWhole(imprint);
     if (matches.length === 0 && imprint !== null && !isFullName && !stamp.isSignature)
       matches = await this.#searchParts(imprint);
-    if (stamp.time !== null) this.#claim(stamp.time, namesakes, matches);
-    const nearest = nearestTo(stampFile, matches.some(isAsked) ? matches.filter(isAsked) : matches);
+    if (stamp.time !== null)
+      this.#claim(stamp.time, [...namesakes, ...this.#namesakesAbove(stampFile)], matches);
+    const nearest = namedAmong(
+      stampFile,
+      nearestTo(stampFile, matches.some(isAsked) ? matches.filter(isAsked) : matches),
+    );
     const match = nearest.find((file) => !this.#matched.has(file)) ?? nearest[0];
     if (isFullName) {
       const remarks: readonly Reason[] | undefined = match && [
@@ -236,13 +249,9 @@ class Pairing {
       !isCadesName(file.name) &&
       !isGenesisName(file.name);
     for (const { file: stampFile } of stamps) {
-      const above = this.#namesakesOf(
-        folderOf(folderOf(stampFile.name).slice(0, -1)) + baseName(stampFile.name),
+      const named = [...this.#namesakesOf(stampFile.name).files, ...this.#namesakesAbove(stampFile)].filter(
+        isDocument,
       );
-      const named = [
-        ...this.#namesakesOf(stampFile.name).files,
-        ...(above.isFullName ? above.files : []),
-      ].filter(isDocument);
       const free = named.filter((file) => !this.#matched.has(file));
       const document = free.find(isAsked) ?? free[0];
       if (document !== undefined) addTo(this.links, document, { stampFile, isNamed: true });
@@ -326,6 +335,12 @@ class Pairing {
     times.push(time);
   }
 
+  /** For example `a.pdf` for `tokens/a.pdf.tsr`. */
+  #namesakesAbove({ name }: DocumentFile): readonly DocumentFile[] {
+    const { files, isFullName } = this.#namesakesOf(folderOf(folderOf(name).slice(0, -1)) + baseName(name));
+    return isFullName ? files : [];
+  }
+
   #isMatchedBeside(file: DocumentFile): boolean {
     const links = this.links.get(file) ?? [];
     return links.some((link) => link.isMatched === true && !isFromOutside(link, file, this.#folder));
@@ -361,11 +376,16 @@ class Pairing {
   }
 
   #link(
-    { file: stampFile, hasStamps }: Detached,
+    { file: stampFile, hasStamps, time }: Detached,
     document: DocumentFile,
     naming: Pick<Link, 'isNamed' | 'claimsDocument'> = {},
   ): void {
-    addTo(this.links, document, { stampFile, isMatched: true, ...naming });
+    addTo(this.links, document, {
+      stampFile,
+      isMatched: true,
+      ...(time !== null && { claimedTime: time }),
+      ...naming,
+    });
     if (!hasStamps) return;
     this.#matched.add(document);
     for (const other of this.#namesakesOf(stampFile.name).files.filter((file) => file !== document))

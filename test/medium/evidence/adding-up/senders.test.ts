@@ -342,6 +342,26 @@ const laterStamps: readonly {
     }),
   },
   {
+    move: 'a copy beside the token',
+    line: 'docs/invoice',
+    files: (early, stamp) => ({
+      'docs/invoice': INVOICE,
+      'tokens/invoice.tsr': early,
+      'tokens/invoice': INVOICE,
+      'sender/x.tsr': stamp(INVOICE),
+    }),
+  },
+  {
+    move: 'the original and a stamp of the edited document',
+    line: 'docs/a.txt',
+    files: (early, stamp) => ({
+      'docs/a.txt': EDITED,
+      'docs/tokens/a.txt.tsr': early,
+      'sender/original': INVOICE,
+      'sender/x.tsr': stamp(EDITED),
+    }),
+  },
+  {
     move: 'a stamp of the edited document',
     line: 'docs/a.txt',
     files: (early, stamp) => ({ 'docs/a.txt': EDITED, 'docs/a.tsr': early, 'sender/x.tsr': stamp(EDITED) }),
@@ -371,3 +391,23 @@ for (const { move, line, files } of laterStamps)
     const { lines } = await readerOf(t, tsa)(null, all, '--until', '2020');
     t.true((lines as string[]).some((file) => file.endsWith(line)));
   });
+
+test.serial('neither an added token nor a flood of later ones changes the date of a document', async (t) => {
+  const tsa = new ServedTsa().join();
+  tsa.audits(2);
+  const first = tsa.stamp();
+  tsa.audits(2);
+  const second = tsa.stamp();
+  tsa.audits(2);
+  const later = Array.from({ length: MAX_SIGNATURES }, (_, i) => tsa.stamp(tsa.now + BigInt(i) * NS_PER_MS));
+  tsa.audits(2);
+  const own = { 'tsa.evidence': await publishedEvidence(tsa), 'tokens/invoice.tsr': second };
+  const check = readerOf(t, tsa);
+  const { answer, time } = await check(null, own);
+  t.deepEqual([answer, typeof time], ['yes', 'string']);
+  const twin = { twin: INVOICE, 'tokens/twin.tsr': first, 'sender/x.tsr': later[0] as Uint8Array };
+  t.like(await check(null, { ...own, ...twin }), { time });
+  t.like(await check(null, { ...own, 'sent.zip': zipOf(later.map((one, i) => [`${i}.tsr`, one])) }), {
+    time,
+  });
+});
