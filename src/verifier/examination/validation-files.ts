@@ -7,9 +7,10 @@ import { readValidationFile } from '#evidence/validity/containers.js';
 import { MAX_CRL_BYTES } from '#evidence/validity/crl.js';
 import { countItems, readValidationData, type ValidationData } from '#evidence/validity/validation-data.js';
 import { unlessMalformed } from '#evidence/token/tst-info.js';
+import { recall } from '../documents/memory.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { readSignedData } from '../documents/signatures/signed-data.js';
-import { readBetween, withOpenFile, type DocumentFile } from '../documents/source.js';
+import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
 
 const HEAD_BYTES = 128;
 /** Of all such files together, which stay in memory. */
@@ -38,6 +39,11 @@ function isBundle(file: Uint8Array): boolean {
   return data?.signers.length === 0 && data.content === null && data.bytes.length === file.length;
 }
 
+async function beginsLikeDerOrPem(source: ByteSource): Promise<boolean> {
+  const head = await readBetween(source, 0, HEAD_BYTES);
+  return head[0] === Tag.sequence || textOf(head).trimStart().startsWith('-----BEGIN');
+}
+
 export interface ValidationFiles {
   readonly found: ReadonlyMap<DocumentFile, ValidationData>;
   /** A file that may be a CRL has not fitted any more. */
@@ -54,9 +60,7 @@ export async function readValidationFiles(files: readonly DocumentFile[]): Promi
     const bytes = await unlessUnreadable(
       withOpenFile(file, async (source) => {
         if (source.size > MAX_CRL_BYTES) return undefined;
-        const head = await readBetween(source, 0, HEAD_BYTES);
-        const mayBe =
-          isMeant || head[0] === Tag.sequence || textOf(head).trimStart().startsWith('-----BEGIN');
+        const mayBe = isMeant || (await recall(file, 'DER or PEM', () => beginsLikeDerOrPem(source)));
         const fits = source.size <= room;
         isIncomplete ||= mayBe && !fits;
         return mayBe && fits ? source.read(0, source.size) : undefined;
