@@ -207,13 +207,11 @@ test('line, summary, exit code, CSV, JSON, report, page and period agree on the 
     t.is(resultHeadline(report).tone === 'good', result === 'yes' && !hasWarning, story);
 
     if (day === undefined) continue;
-    const isKnownEarlier = history.stamps.some(
-      (one) => one.day < day && !['unknown', 'broken'].includes(one.clock),
-    );
+    const isStampedEarlier = history.stamps.some((one) => one.day < day && one.clock !== 'broken');
     for (const [period, count] of [
       [{ from: april(day), until: april(day + 1) }, 1],
       [{ from: april(day + 1) }, 0],
-      [{ until: april(day) }, Number(isKnownEarlier)],
+      [{ until: april(day) }, Number(isStampedEarlier)],
     ] as const)
       t.is((await recordOf(files, period, judge)).documents.length, count, story);
   }
