@@ -11,7 +11,7 @@ import { namedAfterOther, notCountedFor, outcomes, unlessUnreadable } from './ou
 import { copyFinder } from './pairing/copies.js';
 import { examineCountingStamps } from './pairing/counting.js';
 import type { Link } from './pairing/detached.js';
-import { isFromOutside, pairFolder } from './pairing/pairs.js';
+import { isFromOutside, isKeptFor, pairFolder } from './pairing/pairs.js';
 import type { Outcome, PackedFile } from './rows.js';
 import { withOpenFile, type DocumentFile } from './source.js';
 import { isStamp, type StampFinding } from './stamp.js';
@@ -84,6 +84,7 @@ export async function* examineFolder(
       isSearched: (!paired.has(file) || ignored.has(file)) && !zips.has(file),
       withHash: withHashes,
       isOutsider: (link: Link) => isOutsider(link, file),
+      hasStampOfItsName: own.some((link) => isKeptFor(link, file, folder)),
       linksOfCopy: mayBeCopy(file) ? linksOfCopy : null,
       stampsOfZip,
     };

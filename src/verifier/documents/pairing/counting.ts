@@ -31,6 +31,8 @@ export interface Candidates extends Omit<Examination, 'chooseLinks'> {
   readonly isOutsider: (link: Link) => boolean;
   /** The stamp files of identical documents. They are tried if no other stamp file dates the document. */
   readonly linksOfCopy: CopyFinder | null;
+  /** Then no identical document may date it: it may have been overwritten with that document. */
+  readonly hasStampOfItsName: boolean;
   /** Those of the stamped ZIP file in which the document lies. They are own stamps for rules 2 and 3. */
   readonly stampsOfZip: readonly StampFinding[];
 }
@@ -94,7 +96,7 @@ class StampChoice {
     if (!this.#mayDisagree()) return this.#first;
 
     let choice = await this.#choose(paired);
-    if (!choice.isDated && this.#ofCopies.length > 0)
+    if (!choice.isDated && !this.#candidates.hasStampOfItsName && this.#ofCopies.length > 0)
       choice = await this.#choose([...paired, ...this.#ofCopies]);
     const { links, mismatched } = choice;
     const signatures = this.#goodOwnStamp === null ? bareLinks : bareLinks.filter((one) => !isOutsider(one));

@@ -64,6 +64,14 @@ export const isFromOutside = (
 ): boolean =>
   folderOf(link.stampFile.name) !== folderOf(document.name) || isFromOtherZip(link, document, folder);
 
+/** In whatever folders the two lie. */
+const bearsNameOf = (stampFile: DocumentFile, { name }: DocumentFile): boolean =>
+  [baseName(name), withoutExtension(baseName(name))].includes(withoutExtension(baseName(stampFile.name)));
+
+/** For example `tokens/a.pdf.tsr` for `a.pdf`, whether or not it matches, but not a token of that name in a sender's ZIP file. */
+export const isKeptFor = (link: Link, document: DocumentFile, folder: Pick<Folder, 'containers'>): boolean =>
+  link.isOfTwin !== true && bearsNameOf(link.stampFile, document) && !isFromOtherZip(link, document, folder);
+
 function isFromOtherZip(
   { stampFile }: Link,
   document: DocumentFile,
@@ -158,8 +166,7 @@ function nearestTo({ name }: DocumentFile, files: readonly DocumentFile[]): read
 /** Of identical files, those whose name the stamp file bears, or else all. So an added token cannot swap the tokens of two files. */
 function namedAmong(stampFile: DocumentFile, files: readonly DocumentFile[]): readonly DocumentFile[] {
   if (files.length < 2) return files;
-  const stem = withoutExtension(baseName(stampFile.name));
-  const named = files.filter(({ name }) => [baseName(name), withoutExtension(baseName(name))].includes(stem));
+  const named = files.filter((file) => bearsNameOf(stampFile, file));
   return named.length > 0 ? named : files;
 }
 

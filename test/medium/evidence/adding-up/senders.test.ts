@@ -411,3 +411,19 @@ test.serial('neither an added token nor a flood of later ones changes the date o
     time,
   });
 });
+
+test.serial('a document with a token of its name takes no Yes from an identical document', async (t) => {
+  const tsa = new ServedTsa().join();
+  tsa.audits(2);
+  const twin = { 'old/twin': INVOICE, 'old/tokens/twin.tsr': tsa.stamp() };
+  const tokens = [
+    { token: stampAt(tsa.unit, tsa.now, EDITED), answer: 'altered' },
+    { token: stampAt(newUnit('Unknown TSA'), tsa.now), answer: 'noEvidence' },
+  ];
+  tsa.audits(2);
+  const files = { ...twin, 'tsa.evidence': await publishedEvidence(tsa) };
+  const check = readerOf(t, tsa);
+  t.like(await check(null, files), { answer: 'yes' });
+  for (const { token, answer } of tokens)
+    t.like(await check(null, { ...files, 'tokens/invoice.tsr': token }), { answer });
+});
