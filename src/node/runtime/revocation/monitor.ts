@@ -218,8 +218,9 @@ const nameOf = ({ certificate }: WatchedUnit): string => hexOf(sha256(certificat
 const describe = (unit: WatchedUnit): string => `the unit ${nameOf(unit)} of ${unit.device}`;
 
 function remedyFor(unit: WatchedUnit, kind: Kind): string {
-  const show = `See taactl client show ${unit.device}, and ask the subscriber at once`;
+  const { device } = unit;
+  const name = nameOf(unit);
   return kind === 'theft'
-    ? `${show}. Unless a theft is ruled out, run taactl key compromise ${nameOf(unit)} --reason TEXT`
-    : `${show} for its next unit. Then run taactl client remove-unit ${unit.device} ${nameOf(unit)}`;
+    ? `See taactl client show ${device}, and ask the subscriber at once. Unless a theft is ruled out, run taactl key compromise ${name} --reason TEXT`
+    : `See taactl client show ${device}, and ask the subscriber at once for its next unit. Once the subscriber uses it, run taactl client remove-unit ${device} ${name}`;
 }
