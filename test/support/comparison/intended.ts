@@ -57,7 +57,7 @@ const hostsNoAfterRecovery = intend({
   circumstances: ({ facts, evidence }) => facts.hasRecovery === true && evidence !== 'from the log',
   verdicts: [{ before: 'notShown', after: 'notShown' }],
   change: ({ fields, current: { judgement } }) =>
-    fields.includes('judgement.group') && judgement?.ok === true && judgement.unexplained === 'recovery',
+    !fields.includes('reason') && judgement?.ok === true && judgement.unexplained === 'recovery',
   example: { kind: 'histories', seed: 331 },
   neighbours: [uneventful, noWithoutRecovery],
 });
