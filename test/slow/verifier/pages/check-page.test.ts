@@ -108,7 +108,7 @@ test.serial('the published page checks files and folders without a network, and 
   await page.reload();
   await page.getByLabel('Choose files').setInputFiles(join(invoices, 'genuine.pdf'));
   await says('Every document is unchanged');
-  await page.getByText('Start again').click();
+  await page.getByRole('button', { name: 'Start again' }).click();
   await page.getByLabel('Choose files').setInputFiles(join(invoices, 'notes.txt'));
   await says('1 document: 1 No stamp');
   await page
@@ -120,14 +120,14 @@ test.serial('the published page checks files and folders without a network, and 
     [withMlDsa.with(-1_000, (withMlDsa.at(-1_000) ?? 0) ^ 1), 'Altered'],
     [withMlDsa, 'Yes, by audits'],
   ] as const) {
-    await page.getByText('Start again').click();
+    await page.getByRole('button', { name: 'Start again' }).click();
     await page.getByLabel('Choose files').setInputFiles([
       { name: 'notes.txt', mimeType: 'text/plain', buffer: Buffer.from('no stamp') },
       { name: 'notes.tst', mimeType: 'application/octet-stream', buffer: Buffer.from(bytes) },
     ]);
     await says(`1 document: 1 ${result}`);
   }
-  await page.getByText('Start again').click();
+  await page.getByRole('button', { name: 'Start again' }).click();
   await page.getByText('More options').click();
   await page.getByLabel('Last day').fill('2020-01-01');
   await page.getByLabel('Choose a folder').setInputFiles(invoices);
@@ -364,7 +364,7 @@ test.serial('the page gives a plain Yes only to a confirmed stamp, and can deman
     await says('Confirmed stamps were demanded');
     await says(`1 document: ${demanded}`);
     t.deepEqual(await barriersOf(page), []);
-    await page.getByText('Start again').click();
+    await page.getByRole('button', { name: 'Start again' }).click();
     t.false(await page.getByLabel('Demand confirmed stamps').isChecked());
   }
 });
