@@ -5,7 +5,7 @@
 
 import type { ClientDuplexStream } from '@grpc/grpc-js';
 import type { Clients } from '#platform/wire/clients.js';
-import type { LabAcknowledgement, LabAppend } from '#platform/wire/lab-messages.js';
+import type { LabAcknowledgement, LabAppend } from '#platform/wire/encoding/lab-messages.js';
 import { Batcher } from './batcher.js';
 
 /** The record's leaf index, or why it was not appended. */

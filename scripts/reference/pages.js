@@ -117,23 +117,28 @@ async function orderRows() {
   return [...rows].map(([cells, commands]) => [commands.join(', '), cells]);
 }
 
+function consistencyText(rule) {
+  if (rule === 'published') return 'current, with a checkpoint';
+  if (typeof rule === 'string') return rule;
+  if ('position' in rule) return 'current for the first page, and local for later pages';
+  return 'local if the node has the records that the request names, and otherwise current';
+}
+
 async function accessRules() {
-  const { access, administrationRules } = await compiled('rpc/access.js');
-  const recorded = (when) =>
-    methodsText(
-      Object.keys(administrationRules).filter((path) => administrationRules[path].recorded === when),
-    );
-  const rows = Object.entries(access).flatMap(([listener, methods]) => {
-    const own = Object.entries(methods).filter(([path]) => !path.startsWith('/grpc.reflection.'));
-    const groups = [...new Set(own.map(([, roles]) => rolesText(roles)))];
-    return groups.map((group) => {
-      const paths = own.filter(([, roles]) => rolesText(roles) === group).map(([path]) => path);
-      return [code(listener), group, methodsText(paths)];
-    });
+  const { listenerNames, methods } = await compiled('platform/wire/methods.js');
+  const pathsOf = (some) => some.map(({ path }) => path);
+  const recorded = (when) => methodsText(pathsOf(methods.filter((method) => method.recorded === when)));
+  const rows = listenerNames.flatMap((listener) => {
+    const served = methods.filter(({ roles }) => listener in roles);
+    const groups = Map.groupBy(served, ({ roles }) => rolesText(roles[listener]));
+    return [...groups].map(([roles, group]) => [code(listener), roles, methodsText(pathsOf(group))]);
   });
+  const rules = [...Map.groupBy(methods, ({ consistency }) => consistencyText(consistency))].map(
+    ([rule, group]) => [rule, [...new Set(group.map(({ name }) => code(name)))].join(', ')],
+  );
   return `# Who may call what
 
-${made('src/rpc/access.ts` and `src/state-machine/orders/')}
+${made('src/platform/wire/methods.ts` and `src/state-machine/orders/')}
 
 Every gRPC listener requires TLS 1.3 and a client certificate of the cluster's CA. The identity in it, \`taa://<cluster>/<role>/<name>\`, must be
 of this cluster, and its role must be listed here. *People* are the roles admin, operator, security-officer and auditor; the
@@ -178,8 +183,10 @@ failed TLS handshake, or of a call beyond a limit. A subscriber who asks for ano
 
 **A person's read of replicated state shows every order that was acknowledged before the read, or the answer is marked as possibly old.** The
 node first waits for Raft's read index, and checks the caller's admission again. For a checkpoint or a doubts file, the node also waits for
-a checkpoint of that state. The node waits at most two seconds, and not at all once it has failed for five. Status, clocks, the calls of
-TSAs, and records that the node already has are *local*, and wait for nothing. \`src/platform/wire/consistency.ts\` has the rule of each method.
+a checkpoint of that state. The node waits at most two seconds, and not at all once it has failed for five. A *local* read waits
+for nothing, and every call of a TSA is local.
+
+${table(['Consistency', 'Methods'], rules)}
 
 | gRPC metadata | in | value |
 | --- | --- | --- |

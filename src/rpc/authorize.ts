@@ -15,7 +15,8 @@ import {
 } from '@grpc/grpc-js';
 import { callerOf } from '#platform/pki/tls.js';
 import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
-import { isAlwaysRecorded, mayCall, type ListenerName } from './access.js';
+import type { ListenerName } from '#platform/wire/methods.js';
+import { isAlwaysRecorded, mayCall } from './access.js';
 import { hasExpired, whenExpired } from './certificate-expiry.js';
 import type { Caller, NodeBackend } from './backend.js';
 import { statusOf } from './errors.js';

@@ -11,7 +11,7 @@ import {
 } from 'node:tls';
 import type { HostPort } from '#platform/wire/host-port.js';
 import { openEachAddress } from '#platform/wire/listen-addresses.js';
-import type { ListenerName } from './access.js';
+import type { ListenerName } from '#platform/wire/methods.js';
 import { HandshakePacer } from './handshake-pace.js';
 import { ConcurrencyLimit } from './limits.js';
 import type { PeerVerifier } from './peers/member-credentials.js';

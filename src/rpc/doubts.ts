@@ -37,8 +37,7 @@ export function listDoubts(source: DoubtsBackend, isOwn?: (device: string) => bo
     proposed: visible(known?.proposed),
     listedProposals: visible(known?.listedProposals),
     awaitsReview: known?.awaitsReview === true,
-    // The wrong clock may be that of another subscriber.
-    lacksClockHistory: isOwn === undefined && known?.lacksClockHistory === true,
+    lacksClockHistory: known?.lacksClockHistory === true,
     kept: known !== null,
     complete: known !== null && areComplete(known),
   };

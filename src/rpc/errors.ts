@@ -3,7 +3,7 @@
 import { Metadata, status, type StatusObject } from '@grpc/grpc-js';
 import { reasonInfo } from '#platform/wire/reasons.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { statusDetailsKey } from '#platform/wire/status-details.js';
+import { statusDetailsKey } from '#platform/wire/encoding/status-details.js';
 
 /** The gRPC status of an error: code, a message with reason and remedy, and details that programs can read. */
 export function statusOf(caught: unknown): StatusObject {

@@ -4,9 +4,10 @@
  */
 
 import type { MethodDefinition } from '@grpc/proto-loader';
-import type { handleServerStreamingCall, handleUnaryCall, UntypedServiceImplementation } from '@grpc/grpc-js';
+import type { handleServerStreamingCall, handleUnaryCall, UntypedHandleCall } from '@grpc/grpc-js';
 import type { Caller } from './backend.js';
 import { statusOf } from './errors.js';
+import type { Named } from '#platform/wire/descriptor.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from './authorize.js';
 import { metadataOf, type Freshness } from '#platform/wire/consistency.js';
@@ -90,22 +91,21 @@ type Answer<Method> = Method extends {
   ? (request: Input, caller: Caller, signal: AbortSignal, freshness: Freshness) => Output | Promise<Output>
   : never;
 
-/** The unary methods of a service, typed by its generated definition. */
-export function unary<Definition>(
+/** Some unary methods of a service, typed by its generated definition. */
+export type Answers<Definition> = {
+  readonly [Method in keyof Named<Definition>]?: Answer<Named<Definition>[Method]>;
+};
+
+/** The result keeps the names of the methods in its type, so that the compiler can tell which method of a service lacks a handler. */
+export function unary<Method extends string>(
   auth: AuthInterceptor,
-  answers: {
-    // Omits the index signature, which would accept any method name.
-    readonly [Method in keyof Definition as string extends Method ? never : Method]?: Answer<
-      Definition[Method]
-    >;
-  },
-): UntypedServiceImplementation {
-  return Object.fromEntries(
-    Object.entries<unknown>(answers).map(([method, answer]) => [
-      method,
-      handlerOf(auth, answer as Answer<MethodDefinition<object, object>>),
-    ]),
-  );
+  answers: Readonly<Record<Method, unknown>>,
+): Record<Method, UntypedHandleCall> {
+  const handlers = Object.entries(answers).map(([method, answer]) => [
+    method,
+    handlerOf(auth, answer as Answer<MethodDefinition<object, object>>),
+  ]);
+  return Object.fromEntries(handlers) as Record<Method, UntypedHandleCall>;
 }
 
 const handlerOf =

@@ -1,6 +1,6 @@
 /** How much of a node's capacity one identity may use. A call beyond a limit is refused with a reason; it never waits. */
 
-import type { ListenerName } from './access.js';
+import type { ListenerName } from '#platform/wire/methods.js';
 
 export interface RpcLimits {
   /** Largest request of a client: a signed statement. Unit: bytes. */

@@ -8,16 +8,17 @@ import {
   Server,
   ServerCredentials,
   setLogVerbosity,
-  type UntypedServiceImplementation,
+  type UntypedHandleCall,
 } from '@grpc/grpc-js';
 import type { MethodDefinition } from '@grpc/proto-loader';
 import { secureContextOptions, type TlsMaterial } from '#platform/pki/tls.js';
 import { LOG_WINDOW_BYTES } from '#platform/wire/clients.js';
-import { serviceDefinition, type ServiceName } from '#platform/wire/descriptor.js';
+import { serviceDefinition, type MethodName, type ServiceName } from '#platform/wire/descriptor.js';
 import type { HostPort } from '#platform/wire/host-port.js';
 import { NODE_PING_MS, SILENCE_MS, SilenceWatch, withoutPingTimeout } from '#platform/wire/silence-watch.js';
 import { adminHandlers } from './services/admin-service.js';
-import { listenerNames, type ListenerName } from './access.js';
+import { listenerNames, type ListenerName } from '#platform/wire/methods.js';
+import { methodsOn } from './access.js';
 import { TlsListener, type AcceptErrorListener } from './connections.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { isIssuedUnder } from '#evidence/roots.js';
@@ -152,13 +153,6 @@ function shutdown({ server, connections, health }: Listener, graceMs: number): P
   });
 }
 
-/** The services of each listener, besides health and reflection. */
-const served: Readonly<Record<ListenerName, readonly ServiceName[]>> = {
-  peers: ['taa.v1.ConsensusService'],
-  clients: ['taa.v1.TimeService', 'taa.v1.LogService', 'taa.v1.ReportService', 'taa.v1.SubscriberService'],
-  administration: ['taa.v1.AdminService', 'taa.v1.LogService', 'taa.v1.LabService'],
-};
-
 function largestRequest(service: ServiceName, limits: RpcLimits): number {
   switch (service) {
     case 'taa.v1.LabService':
@@ -184,9 +178,12 @@ function createListener(
     backend.expiry.presented(identity, der);
   };
   const auth = new AuthInterceptor({ listener: name, clusterId, backend, limits, calls, onAdmitted });
-  const health = new Health(served[name], () => options.unready().length === 0);
+  const methods = methodsOn(name);
+  const services = [...new Set(methods.map(({ service }) => service))];
+  const ownServices = services.filter((service) => service !== 'grpc.health.v1.Health');
+  const health = new Health(ownServices, () => options.unready().length === 0);
   // Each open call can hold an incomplete message of the maximum size, so the laboratory's higher limit applies only in a laboratory.
-  const used = served[name].filter((service) => service !== 'taa.v1.LabService' || backend.lab !== null);
+  const used = ownServices.filter((service) => service !== 'taa.v1.LabService' || backend.lab !== null);
   const largest = Math.max(...used.map((service) => largestRequest(service, limits)));
   // Peers and staff read the log through a large window, behind which a ping may wait for longer than its timeout.
   const sendsLog = name !== 'clients';
@@ -203,47 +200,21 @@ function createListener(
     // A connection without any call is closed. A client opens it again for its next survey.
     'grpc.max_connection_idle_ms': 90_000,
   });
-  const add = (service: ServiceName, handlers: UntypedServiceImplementation): void => {
+  const handlers = createHandlers(options, auth, { limits, certificates, health });
+  for (const service of services) {
     const maxBytes = largestRequest(service, limits);
-    const methods = Object.entries(
-      serviceDefinition(service) as Record<string, MethodDefinition<object, object>>,
+    const plain = serviceDefinition(service) as Record<string, MethodDefinition<object, object>>;
+    const definitions = Object.entries(plain).map(
+      ([method, definition]) =>
+        [method, withTolerantDecoder(withReportingEncoder(definition, auth), maxBytes)] as const,
     );
-    server.addService(
-      Object.fromEntries(
-        methods.map(([method, definition]) => [
-          method,
-          withTolerantDecoder(withReportingEncoder(definition, auth), maxBytes),
-        ]),
-      ),
-      handlers,
+    // The other methods of the service get no handler. They are still defined, so that a call of one is refused for its role, and recorded.
+    const offered = Object.entries(handlers[service]).filter(([method]) =>
+      methods.some((each) => each.service === service && each.name === method),
     );
-  };
-  add('grpc.health.v1.Health', health.handlers(auth));
-  switch (name) {
-    case 'peers':
-      add('taa.v1.ConsensusService', consensusHandlers(options.peers, auth));
-      break;
-    case 'clients': {
-      const queue = new FairQueue();
-      add('taa.v1.TimeService', timeHandlers(backend, auth, limits));
-      add('taa.v1.LogService', {
-        ...logHandlers(backend, auth),
-        ...ownTokenListHandlers(backend, auth, queue),
-      });
-      add('taa.v1.ReportService', reportHandlers(backend, auth, queue));
-      add('taa.v1.SubscriberService', subscriberHandlers(backend, auth, queue));
-      break;
-    }
-    case 'administration':
-      add('taa.v1.AdminService', {
-        ...adminHandlers(backend, auth, certificates),
-        ...expiryHandlers(backend, auth),
-      });
-      add('taa.v1.LogService', { ...logHandlers(backend, auth), ...historyHandlers(backend, auth) });
-      add('taa.v1.LabService', labHandlers(backend.lab, auth));
-      break;
+    server.addService(Object.fromEntries(definitions), Object.fromEntries(offered));
   }
-  if (backend.lab !== null) addReflection(server, ['grpc.health.v1.Health', ...served[name]]);
+  if (backend.lab !== null) addReflection(server, services);
   // The connections are encrypted and authenticated already.
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   const connections = new TlsListener({
@@ -257,6 +228,34 @@ function createListener(
     },
   });
   return { name, server, connections, health };
+}
+
+/** The compiler demands a handler for each method of proto/. */
+type Handlers = { readonly [Service in ServiceName]: Record<MethodName<Service>, UntypedHandleCall> };
+
+function createHandlers(
+  { backend, peers }: ServersOptions,
+  auth: AuthInterceptor,
+  { limits, certificates, health }: { limits: RpcLimits; certificates: SeenCertificates; health: Health },
+): Handlers {
+  const queue = new FairQueue();
+  return {
+    'grpc.health.v1.Health': health.handlers(auth),
+    'taa.v1.ConsensusService': consensusHandlers(peers, auth),
+    'taa.v1.TimeService': timeHandlers(backend, auth, limits),
+    'taa.v1.AdminService': {
+      ...adminHandlers(backend, auth, certificates),
+      ...expiryHandlers(backend, auth),
+    },
+    'taa.v1.LogService': {
+      ...logHandlers(backend, auth),
+      ...historyHandlers(backend, auth),
+      ...ownTokenListHandlers(backend, auth, queue),
+    },
+    'taa.v1.ReportService': reportHandlers(backend, auth, queue),
+    'taa.v1.SubscriberService': subscriberHandlers(backend, auth, queue),
+    'taa.v1.LabService': labHandlers(backend.lab, auth),
+  };
 }
 
 const consensusHandlers = (peers: PeerTransport, auth: AuthInterceptor) => ({

@@ -13,14 +13,8 @@ import {
 } from '@grpc/grpc-js';
 import { channelOptions, clientCredentials, type TlsMaterial } from '#platform/pki/tls.js';
 import { openClient, type Clients } from '#platform/wire/clients.js';
-import {
-  freshnessIn,
-  metadataOf,
-  type Consistency,
-  type Freshness,
-  type Named,
-} from '#platform/wire/consistency.js';
-import type { Services } from '#platform/wire/descriptor.js';
+import { freshnessIn, metadataOf, type Consistency, type Freshness } from '#platform/wire/consistency.js';
+import type { Named, Services } from '#platform/wire/descriptor.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   isLookingUp,

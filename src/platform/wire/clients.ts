@@ -22,7 +22,7 @@ import type { ReportServiceClient } from './gen/taa/v1/ReportService.js';
 import type { SubscribeRequest } from './gen/taa/v1/SubscribeRequest.js';
 import type { SubscriberServiceClient } from './gen/taa/v1/SubscriberService.js';
 import type { TimeServiceClient } from './gen/taa/v1/TimeService.js';
-import type { LabAcknowledgement, LabAppend } from './lab-messages.js';
+import type { LabAcknowledgement, LabAppend } from './encoding/lab-messages.js';
 import type { PeerMessage } from './peers/peer-message.js';
 import { SILENCE_CHECK_MS, SILENCE_MS, withoutPingTimeout } from './silence-watch.js';
 

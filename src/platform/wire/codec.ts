@@ -6,7 +6,7 @@
 import { durNs, type DurNs, type TaiNs } from '#base/time/types.js';
 import { bytesOf, countOf, instantOf, lengthOf, present, spanOf, textOf, type EnumNames } from './fields.js';
 import { MalformedMessage } from './malformed.js';
-import { plainBytes } from './protobuf.js';
+import { plainBytes } from './encoding/protobuf.js';
 
 export interface Codec<Ours, Sent = unknown> {
   /** The suffix of the field's name in proto/. */

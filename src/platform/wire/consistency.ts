@@ -1,14 +1,14 @@
 /**
- * Says, for each gRPC method, whether a node must catch up with the cluster before it answers. A node can lag
- * behind the leader. Without that wait, an operator could register a TSA at one node and then miss it in the
- * list of another node.
+ * Decides whether a node must catch up with the cluster before it answers a call, by the method's rule in
+ * ./methods.ts. A node can lag behind the leader. Without that wait, an operator could register a TSA at one
+ * node and then miss it in the list of another node.
  *
  * This file also defines the gRPC metadata in which a caller asks for a consistency, and in which a node says
  * how current its answer is. Nodes and clients share both (docs/reference/access.md, "Current reads").
  */
 
 import { Metadata } from '@grpc/grpc-js';
-import type { Services } from './descriptor.js';
+import { methodsByName, type ConsistencyRule, type MethodDeclaration } from './methods.js';
 
 export type Consistency =
   /** The node first applies everything that the cluster had committed when the call arrived. */
@@ -17,96 +17,8 @@ export type Consistency =
   | 'local';
 
 /**
- * The rule of a method. `published` is like `current`, and also waits for a checkpoint of that state. A
- * number is how many records the answer needs: the call is `local` if the node has that many, and `current`
- * otherwise.
- */
-type Rule = Consistency | 'published' | number;
-
-/** A service type without the index signature that gRPC adds. */
-export type Named<Service> = { readonly [M in keyof Service as string extends M ? never : M]: Service[M] };
-type MethodName = { [Name in keyof Services]: keyof Named<Services[Name]> }[keyof Services];
-
-/**
- * Reads a numeric field of a request. A client leaves out a field that is 0, and a node gets 64-bit numbers
- * as text.
- */
-type Field = (name: string) => number;
-
-/** Only the first page waits, because the later pages continue what the first page found. */
-const firstPage =
-  (position: string) =>
-  (field: Field): Rule =>
-    field(position) === 0 ? 'current' : 'local';
-
-const rules: Readonly<Record<MethodName, Rule | ((field: Field) => Rule)>> = {
-  GetCheckpoint: 'published',
-  GetDoubts: 'published',
-
-  CheckOrder: 'current',
-  ExportCertificates: 'current',
-  GetGenesis: 'current',
-  GetPolicy: 'current',
-  GetReceipt: 'current',
-  GetRecoveryState: 'current',
-  GetTrend: 'current',
-  ListClients: 'current',
-  ListConcerns: 'current',
-  ListDocuments: 'current',
-  ListDoubts: 'current',
-  ListEntries: 'current',
-  ListExpiries: 'current',
-  ListInterruptions: 'current',
-  ListNotices: 'current',
-  ListPeople: 'current',
-  ListReports: 'current',
-  ListSubscribers: 'current',
-  ListWaitingOrders: 'current',
-  GetDocument: firstPage('at'),
-  GetReport: firstPage('at'),
-  ListAudits: firstPage('start'),
-
-  // Old records never change, so a node that has the requested records can answer at once.
-  FindEntries: (field) => field('end') || 'current',
-  GetConsistencyProof: (field) => field('secondSize'),
-  // With `linearizable`, the method itself waits, and fails without a quorum.
-  GetEntries: (field) => (field('linearizable') ? 'local' : field('start') + field('count')),
-  GetInclusionProof: (field) => field('size') || 'published',
-  GetNotice: (field) => field('notice') + 1,
-  GetBody: 'local',
-  GetTile: 'local',
-  Tail: 'local',
-  // It is asked about records that the caller has just read, and must not delay them while there is no quorum.
-  ListStandingTimes: 'local',
-
-  // These describe the node that answers.
-  Check: 'local',
-  GetClock: 'local',
-  GetStatus: 'local',
-  ListCertificates: 'local',
-  Watch: 'local',
-
-  // These serve TSAs and peers. An old answer to `GetOwnCertificate` does no harm, because a TSA fetches its
-  // renewed TLS certificate weeks before it needs it.
-  FindOwnTokenLists: 'local',
-  GetOwnCertificate: 'local',
-  GetTime: 'local',
-  Session: 'local',
-  Subscribe: 'local',
-
-  // These act, and read nothing.
-  Append: 'local',
-  DismissFinding: 'local',
-  IssueNtpKey: 'local',
-  PutCertificates: 'local',
-  PutDocument: 'local',
-  SubmitCommand: 'local',
-  TestMail: 'local',
-  TransferLeadership: 'local',
-};
-
-/**
- * How current the answer to this request must be.
+ * How current the answer to this request must be. With `published`, the node also waits for a checkpoint of the current state.
+ * @param method its name without the service
  * @param logSize the number of records that the answering node has
  * @param asked what the caller has asked for in place of the method's rule
  */
@@ -115,12 +27,23 @@ export function consistencyOf(
   request: object,
   logSize: number,
   asked: Consistency | null,
-): Exclude<Rule, number> {
-  const declared = rules[method as MethodName];
-  const field: Field = (name) => Number((request as Readonly<Record<string, unknown>>)[name] ?? 0);
-  const rule = typeof declared === 'function' ? declared(field) : declared;
-  if (rule === 'published' && asked !== 'local') return rule;
-  return asked ?? (typeof rule !== 'number' ? rule : rule <= logSize ? 'local' : 'current');
+): Consistency | 'published' {
+  const { consistency } = methodsByName.get(method) as MethodDeclaration;
+  const needed = applyRule(consistency, request, logSize);
+  if (needed === 'published' && asked !== 'local') return needed;
+  return asked ?? needed;
+}
+
+function applyRule(rule: ConsistencyRule, request: object, logSize: number): Consistency | 'published' {
+  if (typeof rule === 'string') return rule;
+  // A client leaves out a field that is 0, and a node gets 64-bit numbers as text.
+  const field = (name: string): number => Number((request as Readonly<Record<string, unknown>>)[name] ?? 0);
+  const forSize = (size: number): Consistency => (size <= logSize ? 'local' : 'current');
+  if ('position' in rule) return field(rule.position) === 0 ? 'current' : 'local';
+  if ('size' in rule) return field(rule.size) === 0 ? rule.otherwise : forSize(field(rule.size));
+  if (rule.unless !== undefined && field(rule.unless) !== 0) return 'local';
+  const count = rule.count === undefined ? 1 : field(rule.count);
+  return forSize(field(rule.index) + count);
 }
 
 /** Describes the state behind an answer if the node could not prove that this state is current. */

@@ -19,7 +19,7 @@ import {
   encodeLabAppend,
   type LabAcknowledgement,
   type LabAppend,
-} from './lab-messages.js';
+} from './encoding/lab-messages.js';
 import { decodePeerMessage, encodePeerMessage, type PeerMessage } from './peers/peer-message.js';
 
 type Subscribe = ConsensusServiceDefinition['Subscribe'];
@@ -43,6 +43,13 @@ export interface Services {
 }
 
 export type ServiceName = keyof Services;
+
+/** A service type without the index signature that gRPC adds. */
+export type Named<Service> = { readonly [M in keyof Service as string extends M ? never : M]: Service[M] };
+
+export type MethodName<Service extends ServiceName> = {
+  [Each in Service]: keyof Named<Services[Each]>;
+}[Service];
 
 let loaded: PackageDefinition | undefined;
 

@@ -5,7 +5,7 @@
 
 import { durNs, taiNs, type DurNs, type TaiNs } from '#base/time/types.js';
 import { MalformedMessage } from './malformed.js';
-import { plainBytes } from './protobuf.js';
+import { plainBytes } from './encoding/protobuf.js';
 
 /** A byte string of `min` to `max` bytes. */
 export function bytesOf(field: string, value: Uint8Array, min: number, max: number): Uint8Array {

@@ -9,7 +9,7 @@ import { verdicts } from './mapping/common.js';
 import { countOf, instantOf, lengthOf } from './fields.js';
 import type { ListAuditsResponse__Output } from './gen/taa/v1/ListAuditsResponse.js';
 import type { PastAudit__Output } from './gen/taa/v1/PastAudit.js';
-import { MessageWriter } from './message-writer.js';
+import { MessageWriter } from './encoding/message-writer.js';
 
 /** The longest period that a subscriber may ask for in one call. */
 export const OWN_AUDITS_DAYS = 92;

@@ -13,7 +13,7 @@ import {
   errorDomain,
   statusDetailsKey,
   type StatusDetails,
-} from './status-details.js';
+} from './encoding/status-details.js';
 
 export interface RpcErrorOptions extends ErrorOptions, Partial<ErrorFacts> {
   /** Name of the node to call instead. */

@@ -1,6 +1,6 @@
 /**
  * Answers the calls of taa.v1.AdminService, with which the TAA's staff read a node's state and submit orders. An order is authorised by its
- * signature, and not by who submits it. ../access.ts says who may call each method, and which calls are recorded.
+ * signature, and not by who submits it. src/platform/wire/methods.ts says who may call each method.
  */
 
 import { maxBodyOf } from '#state-machine/file-rules.js';
@@ -20,7 +20,7 @@ import { encodeClientList } from './client-list.js';
 import { entryPage } from './entry-page.js';
 import type { SeenCertificates } from '../seen-certificates.js';
 import type { AuthInterceptor } from '../authorize.js';
-import { unary } from '../handlers.js';
+import { unary, type Answers } from '../handlers.js';
 import { deliveriesTo } from './deliveries.js';
 import type { Interruption } from '#state-machine/subscribers/interruption-state.js';
 import { policyToProto } from './policy-mapping.js';
@@ -42,7 +42,7 @@ export function adminHandlers(
   certificates: SeenCertificates,
 ) {
   const { admin, register } = backend;
-  return unary<AdminServiceDefinition>(auth, {
+  return unary(auth, {
     GetStatus: () => admin.status(),
 
     SubmitCommand: async (request) => {
@@ -202,7 +202,7 @@ export function adminHandlers(
     }),
 
     ListCertificates: () => ({ own: [...certificates.own], seen: certificates.list() }),
-  });
+  } satisfies Answers<AdminServiceDefinition>);
 }
 
 export const subscriberToProto = ({ id, details, contacts, acknowledged, devices }: SubscriberView) => ({

@@ -7,7 +7,7 @@ import type { AdminServiceDefinition } from '#platform/wire/gen/taa/v1/AdminServ
 import { MalformedMessage } from '#platform/wire/malformed.js';
 import type { AuthInterceptor } from '../authorize.js';
 import type { NodeBackend } from '../backend.js';
-import { unary } from '../handlers.js';
+import { unary, type Answers } from '../handlers.js';
 
 /** Every node verifies their signatures in one step. */
 const MAX_UPLOADED = 16;
@@ -16,7 +16,7 @@ export const expiryHandlers = (
   { expiry, read }: Pick<NodeBackend, 'expiry' | 'read'>,
   auth: AuthInterceptor,
 ) =>
-  unary<AdminServiceDefinition>(auth, {
+  unary(auth, {
     ListExpiries: async ({ dueOnly, refresh }, caller) => {
       if (refresh) await expiry.refresh();
       const isWanted = (entry: Expiry): boolean => !dueOnly || urgencyOf(entry, Date.now() / 1000) !== 'ok';
@@ -36,4 +36,4 @@ export const expiryHandlers = (
       const checked = certificates.map((der) => bytesOf('certificates', der, 1, MAX_TLS_CERTIFICATE));
       return { refusals: await Promise.all(checked.map((der) => expiry.upload(der))) };
     },
-  });
+  } satisfies Answers<AdminServiceDefinition>);

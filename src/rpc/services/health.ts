@@ -10,7 +10,7 @@ import type { HealthCheckResponse } from '#platform/wire/gen/grpc/health/v1/Heal
 import { textOf } from '#platform/wire/fields.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from '../authorize.js';
-import { failureStatus, requireReadable, unary, type Unreadable } from '../handlers.js';
+import { failureStatus, requireReadable, unary, type Answers, type Unreadable } from '../handlers.js';
 
 type ServingStatus = 'SERVING' | 'NOT_SERVING' | 'SERVICE_UNKNOWN';
 type WatchCall = ServerWritableStream<HealthCheckRequest__Output | Unreadable, HealthCheckResponse>;
@@ -33,14 +33,14 @@ export class Health {
 
   handlers(auth: AuthInterceptor) {
     return {
-      ...unary<HealthDefinition>(auth, {
+      ...unary(auth, {
         Check: (request) => {
           const service = textOf('service', request.service, MAX_SERVICE_NAME);
           const answer = this.#statusOf(service);
           if (answer === 'SERVICE_UNKNOWN') throw new RpcError('NOT_FOUND', `${service} is not served here`);
           return { status: answer };
         },
-      }),
+      } satisfies Answers<HealthDefinition>),
       Watch: (call: WatchCall) => {
         try {
           this.#watch(call, textOf('service', requireReadable(call.request).service, MAX_SERVICE_NAME));

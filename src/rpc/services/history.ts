@@ -18,7 +18,7 @@ import { firstAt } from '#reporting/reports/scan.js';
 import type { HistoryBackend, NodeBackend, RecordSearch } from '../backend.js';
 import type { AuthInterceptor } from '../authorize.js';
 import type { StepAside } from '../fair-queue.js';
-import { unary } from '../handlers.js';
+import { unary, type Answers } from '../handlers.js';
 import { handleGetInclusionProof } from './log-service.js';
 import { handleGetTrend } from './trend.js';
 
@@ -50,12 +50,12 @@ interface Methods {
 }
 
 export const historyHandlers = (backend: Pick<NodeBackend, 'log' | 'history'>, auth: AuthInterceptor) =>
-  unary<Methods>(auth, {
+  unary(auth, {
     ListAudits: (request, _caller, signal) => handleListAudits(backend.history, request, signal),
     FindEntries: (request, caller, signal) =>
       handleFindEntries(backend, request, signal, { mayContinue: () => auth.mayContinue(caller) }),
     GetTrend: (request, _caller, signal) => handleGetTrend(backend.history, request, signal),
-  });
+  } satisfies Answers<Methods>);
 
 /** The history for a query in the fair queue: its searches take turns, and its waits for the index hold up nobody. */
 export const historyInQueue = (history: HistoryBackend, stepAside: StepAside): HistoryBackend => ({

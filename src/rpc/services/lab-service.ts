@@ -1,10 +1,10 @@
 /**
  * taa.v1.LabService: durable appends in a laboratory. It is a hot path: requests carry many records, the acknowledgements of
- * one commit are merged, and the codecs are written by hand (src/platform/wire/lab-messages.ts).
+ * one commit are merged, and the codecs are written by hand (src/platform/wire/encoding/lab-messages.ts).
  */
 
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import type { LabAcknowledgement, LabAppend } from '#platform/wire/lab-messages.js';
+import type { LabAcknowledgement, LabAppend } from '#platform/wire/encoding/lab-messages.js';
 import type { LabBackend } from '../backend.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from '../authorize.js';

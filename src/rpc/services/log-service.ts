@@ -14,7 +14,7 @@ import { ConnectionTurns } from '../connection-turns.js';
 import { listDoubts } from '../doubts.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from '../authorize.js';
-import { serverStream, unary, type Unreadable } from '../handlers.js';
+import { serverStream, unary, type Answers, type Unreadable } from '../handlers.js';
 import { isOld } from '#platform/wire/consistency.js';
 
 /** Leaves that may be asked for in one call. */
@@ -34,7 +34,7 @@ export function logHandlers(
 ) {
   const { log } = backend;
   const pages = new ConnectionTurns();
-  const answers = unary<LogServiceDefinition>(auth, {
+  const answers = unary(auth, {
     GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),
 
     GetEntries: async (request, caller, signal) => {
@@ -89,7 +89,7 @@ export function logHandlers(
     ListDoubts: () => listDoubts(backend.doubts),
 
     ListStandingTimes: () => handleListStandingTimes(backend),
-  });
+  } satisfies Answers<LogServiceDefinition>);
   return {
     ...answers,
     Tail: serverStream<TailRequest__Output, TailResponse>(auth, (request, call, signal) =>

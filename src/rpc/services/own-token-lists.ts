@@ -6,7 +6,7 @@ import { MalformedMessage } from '#platform/wire/malformed.js';
 import type { AuthInterceptor } from '../authorize.js';
 import type { NodeBackend } from '../backend.js';
 import type { FairQueue } from '../fair-queue.js';
-import { unary } from '../handlers.js';
+import { unary, type Answers } from '../handlers.js';
 import { handleFindEntries, historyInQueue } from './history.js';
 import { requireOwnDevice } from './log-service.js';
 
@@ -19,7 +19,7 @@ export const ownTokenListHandlers = (
   auth: AuthInterceptor,
   queue: FairQueue,
 ) =>
-  unary<Pick<LogServiceDefinition, 'FindOwnTokenLists'>>(auth, {
+  unary(auth, {
     FindOwnTokenLists: async ({ device, fromTaiNs, toTaiNs, start, proofSize }, caller, signal) => {
       requireOwnDevice(backend, textOf('device', device, 64), caller);
       if (toTaiNs === '0') throw new MalformedMessage('to_tai_ns', 'a search for tokens needs a period');
@@ -50,4 +50,4 @@ export const ownTokenListHandlers = (
       });
       return { entries, next };
     },
-  });
+  } satisfies Answers<LogServiceDefinition>);

@@ -9,10 +9,10 @@ import type { handleBidiStreamingCall, MethodDefinition, Server, ServerDuplexStr
 import type { PackageDefinition } from '@grpc/proto-loader';
 import type * as Library from '@grpc/reflection';
 import type { ServiceName } from '#platform/wire/descriptor.js';
+import { REFLECTION_PATHS } from '../access.js';
 import { reflectedFiles } from './reflection-descriptors.js';
 
 const METHOD = 'ServerReflectionInfo';
-const PATHS = ['v1', 'v1alpha'].map((version) => `/grpc.reflection.${version}.ServerReflection/${METHOD}`);
 
 /** One version of the reflection protocol, as the library adds it to a server. */
 interface Version {
@@ -26,7 +26,7 @@ interface Version {
  */
 export function addReflection(server: Server, services: readonly ServiceName[]): void {
   let loaded: ReadonlyMap<string, Version> | null = null;
-  for (const path of PATHS) {
+  for (const path of REFLECTION_PATHS) {
     const version = (): Version => (loaded ??= versions(services)).get(path) as Version;
     const method: Version['method'] = {
       path,

@@ -16,7 +16,7 @@ import { policyValue } from '#state-machine/policy.js';
 import { CallerScope } from './caller-scope.js';
 import type { ConfirmedReport, LogBackend, NodeBackend } from '../backend.js';
 import type { AuthInterceptor } from '../authorize.js';
-import { unary } from '../handlers.js';
+import { unary, type Answers } from '../handlers.js';
 import type { FairQueue } from '../fair-queue.js';
 
 export function reportHandlers(
@@ -26,7 +26,7 @@ export function reportHandlers(
 ) {
   const reportsOf = (subscriber: string, signal: AbortSignal): Promise<readonly ConfirmedReport[]> =>
     queue.run(subscriber, signal, (stepAside) => stepAside(() => subscriberIndex.reports(subscriber)));
-  return unary<ReportServiceDefinition>(auth, {
+  return unary(auth, {
     ListReports: async (_request, caller, signal) => {
       const { subscriber } = new CallerScope(admin, caller);
       const reports = await reportsOf(subscriber, signal);
@@ -59,7 +59,7 @@ export function reportHandlers(
         return { ...part, receipt: await receiptOf(log, report, published), ...backgroundFields(background) };
       });
     },
-  });
+  } satisfies Answers<ReportServiceDefinition>);
 }
 
 const periodFields = ({ from, to }: Period) => ({ fromTaiNs: String(from), toTaiNs: String(to ?? 0n) });

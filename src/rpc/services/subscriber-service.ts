@@ -11,15 +11,23 @@ import { NS_PER_S } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { bytesOf, countOf, textOf } from '#platform/wire/fields.js';
 import type { Concern as ConcernMessage } from '#platform/wire/gen/taa/v1/Concern.js';
+import type { FindEntriesResponse } from '#platform/wire/gen/taa/v1/FindEntriesResponse.js';
 import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { StoredDocument } from '#platform/wire/gen/taa/v1/StoredDocument.js';
 import type { SubscriberServiceDefinition } from '#platform/wire/gen/taa/v1/SubscriberService.js';
 import { clientToProto, subscriberToProto } from './admin-service.js';
 import { CallerScope, notInScope } from './caller-scope.js';
-import type { Caller, ClockMessage, HistoryBackend, NodeBackend } from '../backend.js';
+import type {
+  Caller,
+  ClientView,
+  ClockMessage,
+  HistoryBackend,
+  NodeBackend,
+  SubscriberView,
+} from '../backend.js';
 import { listDoubts } from '../doubts.js';
 import type { AuthInterceptor } from '../authorize.js';
-import { unary } from '../handlers.js';
+import { unary, type Answers } from '../handlers.js';
 import { handleListStandingTimes, handleGetCheckpoint } from './log-service.js';
 import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
 import { withScanFallback } from './own-evidence-scan.js';
@@ -52,7 +60,7 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
         return answer(request, scope, { caller, signal, stepAside, history });
       });
     };
-  return unary<SubscriberServiceDefinition>(auth, {
+  return unary(auth, {
     GetStatus: () => {
       const { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer } = admin.status();
       return { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer };
@@ -61,7 +69,8 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
     GetOwnCertificate: async (_request, caller) => ({ certificate: await backend.expiry.newest(caller) }),
     GetClock: () => measuredClock(admin.clock()),
     // Not queued: it may wait for a long time, and costs nothing meanwhile.
-    GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),
+    GetCheckpoint: async (request, _caller, signal) =>
+      pick(await handleGetCheckpoint(log, request, signal), ['note', 'size', 'members']),
 
     ListClients: queued(async (request, scope, { stepAside }) => {
       const wanted = textOf('device', request.device, 128);
@@ -71,14 +80,14 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       const unitLists = request.withUnitLists
         ? await stepAside(() => subscriberIndex.unitLists(clients.map(({ device }) => device.id)))
         : [];
-      return { clients: clients.map(clientToProto), unitLists: [...unitLists] };
+      return { clients: clients.map(ownClient), unitLists: [...unitLists] };
     }),
 
     ListSubscribers: queued((_request, { subscriber }) => ({
       subscribers: admin
         .subscribers()
         .filter(({ id }) => id === subscriber)
-        .map(subscriberToProto),
+        .map(ownSubscriber),
     })),
 
     ListNotices: queued(async (request, scope, { stepAside }) => {
@@ -127,14 +136,24 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
     }),
 
     ListAudits: queued((request, scope, { history, signal }) => ownAudits(history, request, scope, signal)),
-    GetTrend: queued((request, scope, { history, signal }) => ownTrend(history, request, scope, signal)),
+    GetTrend: queued(async (request, scope, { history, signal }) =>
+      pick(await ownTrend(history, request, scope, signal), ['steps']),
+    ),
     FindEntries: queued(async (request, scope, { history, caller, signal }) => {
       const searched = { log, history: withScanFallback(history, log) };
       const found = await ownEvidence(searched, request, scope, signal, () => auth.mayContinue(caller));
       unitListOwners.learn(request.device, found.entries);
-      return found;
+      return pick<FindEntriesResponse>(found, [
+        'entries',
+        'next',
+        'size',
+        'timeIndexPlusOne',
+        'tokenMatches',
+      ]);
     }),
-    GetInclusionProof: queued((request, scope) => ownProof(backend, request, scope)),
+    GetInclusionProof: queued(async (request, scope) =>
+      pick(await ownProof(backend, request, scope), ['leaf', 'path', 'size']),
+    ),
 
     GetReceipt: queued(async (request, scope) => {
       const device = textOf('device', request.device, 128);
@@ -149,13 +168,15 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       return { file: await backend.doubts.file(device, false, signal, isOld(freshness)) };
     },
 
-    ListStandingTimes: queued((_request, _scope, { stepAside }) =>
-      stepAside(() => handleListStandingTimes(backend)),
+    ListStandingTimes: queued(async (_request, _scope, { stepAside }) =>
+      pick(await stepAside(() => handleListStandingTimes(backend)), ['timesTaiNs']),
     ),
 
     ListDoubts: queued((_request, scope) => {
       const own = new Set(scope.devices().map(({ device }) => device.id));
-      return listDoubts(backend.doubts, (device) => own.has(device));
+      const list = listDoubts(backend.doubts, (device) => own.has(device));
+      // Without `lacksClockHistory`, because the wrong clock may be that of another subscriber.
+      return pick(list, ['doubts', 'proposed', 'listedProposals', 'awaitsReview', 'kept', 'complete']);
     }),
 
     GetBody: queued(async (request, scope, { stepAside }) => {
@@ -166,8 +187,61 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       const { salt, bytes } = await log.body(hash);
       return { salt, body: bytes };
     }),
-  });
+  } satisfies Answers<SubscriberServiceDefinition>);
 }
+
+const pick = <Message extends object>(
+  message: Message,
+  fields: readonly (keyof Message)[],
+): Partial<Message> => Object.fromEntries(fields.map((field) => [field, message[field]])) as Partial<Message>;
+
+const ownClient = (view: ClientView) =>
+  pick(clientToProto(view), [
+    'device',
+    'subscriber',
+    'identity',
+    'policy',
+    'stopped',
+    'stopReason',
+    'stopOrder',
+    'stopAcknowledged',
+    'lastSequence',
+    'connected',
+    'lastVerdict',
+    'lastLowNs',
+    'lastHighNs',
+    'keys',
+    'ownPolicy',
+    'units',
+    'certifiedSequence',
+    'certifiedTaiNs',
+    'leaseEndTaiNs',
+    'failed',
+    'held',
+    'reportedStop',
+    'lastAuditTaiNs',
+    'announcedUnits',
+    'signerProblem',
+    'tokenAudit',
+    'evidenceGap',
+    'group',
+    'checks',
+    'probed',
+    'records',
+    'recordingKeys',
+    'recordedTokens',
+    'tokenRate',
+    'tokenBurst',
+    'publishesLists',
+    'serviceEndTaiNs',
+    'retired',
+    'retirementProposed',
+    'stoppedByInterruption',
+    'closure',
+  ]);
+
+const ownSubscriber = (view: SubscriberView) =>
+  pick(subscriberToProto(view), ['subscriber', 'details', 'settledBefore', 'acknowledgedBefore', 'devices']);
 
 /** TAA − UTC(NICT), without addresses and other details that would help an attacker to disturb the clock. */
 const measuredClock = ({

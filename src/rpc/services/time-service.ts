@@ -11,7 +11,7 @@ import type { SessionResponse as ProtoResponse } from '#platform/wire/gen/taa/v1
 import type { NodeBackend } from '../backend.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { errorOfRefusal, type AuthInterceptor } from '../authorize.js';
-import { failureStatus, requireReadable, unary, type Unreadable } from '../handlers.js';
+import { failureStatus, requireReadable, unary, type Answers, type Unreadable } from '../handlers.js';
 import { TokenBucket, type RpcLimits } from '../limits.js';
 import { resetStream } from '../reset-stream.js';
 import {
@@ -34,7 +34,7 @@ export function timeHandlers(
   auth: AuthInterceptor,
   limits: RpcLimits,
 ) {
-  const answers = unary<TimeServiceDefinition>(auth, {
+  const answers = unary(auth, {
     GetTime: (request) => {
       const received = backend.clockReading();
       requireServable(received);
@@ -51,7 +51,7 @@ export function timeHandlers(
         uncertified: !backend.certified(),
       });
     },
-  });
+  } satisfies Answers<TimeServiceDefinition>);
   return { ...answers, Session: (call: SessionCall) => new SessionStream(call, backend, auth, limits) };
 }
 

@@ -1,14 +1,14 @@
 import { Client, credentials as grpcCredentials } from '@grpc/grpc-js';
 import test, { type ExecutionContext } from 'ava';
 import { channelOptions, clientCredentials } from '#platform/pki/tls.js';
-import { access, listenerNames } from '#rpc/access.js';
-import type { ListenerName } from '#rpc/access.js';
+import { listenerNames, methods, type ListenerName } from '#platform/wire/methods.js';
 import { roles } from '#evidence/identity.js';
 import type { Role } from '#evidence/identity.js';
 import { packageDefinition } from '#platform/wire/descriptor.js';
 import { openClient } from '#platform/wire/clients.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { nowSeconds, testCluster } from '../../support/platform/pki/material.js';
+import { accessOn } from '../../support/rpc/access.js';
 import { answerOf, cluster, clusterId, serverIdentity, startFake } from '../../support/rpc/fake-node.js';
 import type { TestServers } from '../../support/rpc/fake-node.js';
 
@@ -18,19 +18,24 @@ test('every method of the table exists, and every method of taa.v1 is on some li
       typeof method === 'object' && method !== null && 'path' in method ? [String(method.path)] : [],
     ),
   );
-  const served = new Set(listenerNames.flatMap((listener) => Object.keys(access[listener])));
+  const served = new Set(listenerNames.flatMap((listener) => [...accessOn(listener).keys()]));
   // Reflection is a library's; reflection.test.ts calls it.
   const own = [...served].filter((method) => !method.startsWith('/grpc.reflection.'));
   t.deepEqual(own.sort(), defined.sort());
+});
+
+test("a method's name is enough to find its row", (t) => {
+  const names = methods
+    .filter(({ service }) => service !== 'taa.v1.SubscriberService')
+    .map(({ name }) => name);
+  t.deepEqual(names, [...new Set(names)]);
 });
 
 /** What is not to be forgotten, whatever else the table says. */
 test('a client cannot administer, take part in consensus, or read the records of others', (t) => {
   const methodsOf = (role: Role): string[] =>
     listenerNames.flatMap((listener) =>
-      Object.entries(access[listener])
-        .filter(([, who]) => who.includes(role))
-        .map(([method]) => method),
+      [...accessOn(listener)].filter(([, who]) => who.includes(role)).map(([method]) => method),
     );
   const client = methodsOf('client');
   t.false(
@@ -39,7 +44,7 @@ test('a client cannot administer, take part in consensus, or read the records of
   for (const role of roles)
     t.is(methodsOf(role).includes('/taa.v1.ConsensusService/Subscribe'), role === 'node');
   t.deepEqual(
-    Object.keys(access.administration).filter((method) => access.administration[method]?.includes('node')),
+    [...accessOn('administration')].filter(([, who]) => who.includes('node')).map(([method]) => method),
     [
       '/grpc.health.v1.Health/Check',
       '/grpc.health.v1.Health/Watch',
@@ -73,7 +78,7 @@ for (const listener of listenerNames) {
       const servers = await startFake(t);
       for (const role of roles) {
         const call = callerOf(t, servers, listener, role);
-        for (const [method, allowed] of Object.entries(access[listener])) {
+        for (const [method, allowed] of accessOn(listener)) {
           // This node is no laboratory, and serves reflection to nobody.
           if (allowed.includes(role) || method.startsWith('/grpc.reflection.')) continue;
           servers.node.denials.length = 0;

@@ -9,10 +9,11 @@ import { parseCertificate } from '#base/x509.js';
 import { admissionRefusal } from '#node/core/sessions/admission.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { channelOptions, clientCredentials } from '#platform/pki/tls.js';
-import { access, listenerNames, type ListenerName } from '#rpc/access.js';
+import { listenerNames, type ListenerName } from '#platform/wire/methods.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { roles, type Role } from '#evidence/identity.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { accessOn } from '../../support/rpc/access.js';
 import { cluster as pki, endOf, serverIdentity, startFake, until } from '../../support/rpc/fake-node.js';
 import { Cluster, registration } from '../../support/state-machine/cluster.js';
 
@@ -121,7 +122,7 @@ for (const role of roles) {
       for (const listener of listenerNames) {
         // The keys of members are judged by the peer network, and tested in ./peers.
         const allowed = role === 'node' && listener === 'peers' ? OK : answer;
-        const methods = Object.entries(access[listener]);
+        const methods = [...accessOn(listener)];
         t.deepEqual(
           await Promise.all(
             methods.map(async ([method]) => [method, await outcomeOf(open(listener, method))]),

@@ -9,11 +9,12 @@ import type { ExecutionContext } from 'ava';
 import { channelOptions, clientCredentials, secureContextOptions } from '#platform/pki/tls.js';
 import { createPeerNetwork } from '#rpc/peers/peers.js';
 import { startServers } from '#rpc/server.js';
-import { access, listenerNames, type ListenerName } from '#rpc/access.js';
+import { listenerNames, type ListenerName } from '#platform/wire/methods.js';
 import type { LabBackend } from '#rpc/backend.js';
 import type { Role } from '#evidence/identity.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { Random } from '../../support/evidence/random.js';
+import { accessOn } from '../../support/rpc/access.js';
 import {
   answerOf,
   cluster,
@@ -104,8 +105,8 @@ for (const listener of listenerNames)
       const fake = await startFake(t, { lab: { append: (_records, done) => done({ firstLeaf: 0 }) } });
       const random = new Random(20261124);
       const clientFor = (method: string) =>
-        rawClient(t, fake, listener, access[listener][method]?.[0] ?? 'admin');
-      for (const method of Object.keys(access[listener])) {
+        rawClient(t, fake, listener, accessOn(listener).get(method)?.[0] ?? 'admin');
+      for (const method of accessOn(listener).keys()) {
         const client = clientFor(method);
         for (let round = 0; round < 4; round += 1) {
           const message = Buffer.from(random.bytes(1 + random.below(64)));

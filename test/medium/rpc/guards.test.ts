@@ -16,11 +16,12 @@ import {
 } from '#platform/pki/tls.js';
 import { metadataOf } from '#platform/wire/consistency.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { access, type ListenerName } from '#rpc/access.js';
+import type { ListenerName } from '#platform/wire/methods.js';
 import type { RpcLimits } from '#rpc/limits.js';
 import { AuditedDevice } from '../../support/evidence/audited-device.js';
 import { unitCertificate } from '../../support/evidence/token-maker.js';
 import { testCluster } from '../../support/platform/pki/material.js';
+import { accessOn } from '../../support/rpc/access.js';
 import {
   answerOf,
   cluster as pki,
@@ -241,7 +242,7 @@ async function recordedMethods(
   t.teardown(() => client.close());
   const same = (bytes: Buffer): Buffer => bytes;
   const recorded: string[] = [];
-  for (const method of Object.keys(access[listener])) {
+  for (const method of accessOn(listener).keys()) {
     const before = node.readers.length;
     const call = client.makeBidiStreamRequest(method, same, same);
     const ended = new Promise((resolve) => call.on('status', resolve));

@@ -9,7 +9,7 @@ import type { ListClientsResponse__Output } from '#platform/wire/gen/taa/v1/List
 import type { SubmitCommandResponse__Output } from '#platform/wire/gen/taa/v1/SubmitCommandResponse.js';
 import type { TailResponse__Output } from '#platform/wire/gen/taa/v1/TailResponse.js';
 import type { LabBackend } from '#rpc/backend.js';
-import type { LabAcknowledgement } from '#platform/wire/lab-messages.js';
+import type { LabAcknowledgement } from '#platform/wire/encoding/lab-messages.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { answerOf, endOf, startFake, until } from '../../support/rpc/fake-node.js';
 import { planted } from '../../support/node/core/contained-faults.js';

@@ -1,4 +1,9 @@
-/** What the people of a subscriber get, call by call: their own, and nothing of another subscriber, not even whether it exists. */
+/**
+ * What the people of a subscriber get, call by call: their own, and nothing of another subscriber, not even whether it exists.
+ *
+ * The methods come from proto/, and the expectations are written here. Nothing is taken from the rows that a node authorises by, so a wrong
+ * row cannot make its own test pass.
+ */
 
 import type { MethodDefinition } from '@grpc/proto-loader';
 import test from 'ava';
@@ -8,7 +13,6 @@ import { bytesOf, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { SubscriberLogReader } from '#operations/cluster-client/subscriber-log-reader.js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
-import { listenerNames, type ListenerName } from '#rpc/access.js';
 import { MAX_SEARCH_LEAVES } from '#rpc/services/own-evidence.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { packageDefinition } from '#platform/wire/descriptor.js';
@@ -60,8 +64,10 @@ interface Answered {
   readonly others?: readonly object[];
 }
 
-/** For every method that there is. */
-const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'refused'>>>> = {
+const listeners = ['peers', 'clients', 'administration'] as const;
+
+/** Every other method must be refused. */
+const decisions: Readonly<Record<string, Readonly<Record<string, Answered>>>> = {
   'taa.v1.SubscriberService': {
     GetStatus: { own: [[{}, 'tokyo']] },
     GetGenesis: { own: [[{}, 'genesis']] },
@@ -151,24 +157,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
     ListReports: { own: [[{}, MONTH]] },
     GetReport: { own: [[{ month: MONTH }, 'our report']], others: [{ month: MONTH, number: 2 }] },
   },
-  'taa.v1.AdminService': refused(
-    'GetStatus SubmitCommand CheckOrder ListClients GetPolicy ListPeople ListWaitingOrders ListSubscribers ListNotices GetNotice',
-    'ListInterruptions GetClock GetGenesis ListEntries ListDocuments GetDocument PutDocument TransferLeadership TestMail',
-    'IssueNtpKey ListCertificates ListExpiries ExportCertificates PutCertificates DismissFinding GetRecoveryState',
-  ),
-  'taa.v1.LogService': refused(
-    'GetCheckpoint GetEntries ListAudits GetTrend FindEntries GetInclusionProof GetConsistencyProof GetTile GetBody GetReceipt Tail',
-    'GetDoubts ListDoubts ListStandingTimes GetOwnCertificate FindOwnTokenLists',
-  ),
-  'taa.v1.TimeService': refused('GetTime Session'),
-  'taa.v1.LabService': refused('Append'),
-  'taa.v1.ConsensusService': refused('Subscribe'),
-  'grpc.health.v1.Health': refused('Check Watch'),
 };
-
-function refused(...names: readonly string[]): Readonly<Record<string, 'refused'>> {
-  return Object.fromEntries(names.flatMap((line) => line.split(' ')).map((name) => [name, 'refused']));
-}
 
 type Method = MethodDefinition<object, object>;
 
@@ -181,11 +170,15 @@ const methods = Object.entries(packageDefinition()).flatMap(([service, definitio
 );
 
 const answered = methods.flatMap(({ method, decision }) =>
-  typeof decision === 'object' ? [{ method, ...decision }] : [],
+  decision === undefined ? [] : [{ method, ...decision }],
 );
 
 /** @returns makes a call, and gives the bytes of the answer as text, or `REASON: detail` */
-function callerAs({ client }: TestServers, who: TlsMaterial, listener: ListenerName = 'clients') {
+function callerAs(
+  { client }: TestServers,
+  who: TlsMaterial,
+  listener: (typeof listeners)[number] = 'clients',
+) {
   const channel = client('grpc.health.v1.Health', listener, who);
   return async ({ path, requestSerialize }: Method, request: object): Promise<string> => {
     const answer = await answerOf<Buffer>((done) =>
@@ -197,19 +190,16 @@ function callerAs({ client }: TestServers, who: TlsMaterial, listener: ListenerN
   };
 }
 
-test('every method has an explicit rule for subscribers', (t) => {
-  t.deepEqual(
-    methods.filter(({ decision }) => decision === undefined).map(({ method }) => method.path),
-    [],
-  );
+test('every method that has an expectation exists', (t) => {
+  t.is(answered.length, Object.values(decisions).flatMap(Object.keys).length);
 });
 
 test.serial('what is not for subscribers is refused on every listener', async (t) => {
   const servers = await world.serve(t);
-  for (const listener of listenerNames) {
+  for (const listener of listeners) {
     const call = callerAs(servers, world.person, listener);
     for (const { method, decision } of methods)
-      if (decision === 'refused' || listener !== 'clients')
+      if (decision === undefined || listener !== 'clients')
         t.regex(await call(method, {}), /^(ROLE_NOT_ALLOWED|METHOD_UNKNOWN): /, `${listener} ${method.path}`);
   }
 });

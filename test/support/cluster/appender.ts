@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import type { LabCluster } from '#lab/lab-cluster.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import type { LabAcknowledgement } from '#platform/wire/lab-messages.js';
+import type { LabAcknowledgement } from '#platform/wire/encoding/lab-messages.js';
 import { leaderOf } from './one-node.js';
 
 const RECORDS_AN_ENTRY = 8;

@@ -7,7 +7,7 @@ import type { Connection } from '#operations/cluster-client/connection.js';
 import { decode } from '#base/cbor.js';
 import type { CborMap } from '#base/cbor.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import type { LabAcknowledgement, LabAppend } from '#platform/wire/lab-messages.js';
+import type { LabAcknowledgement, LabAppend } from '#platform/wire/encoding/lab-messages.js';
 import type { Append, Operation, Read } from './history.js';
 
 /** After this a client stops waiting: the outcome stays open, whatever arrives later. */

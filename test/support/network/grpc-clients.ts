@@ -16,7 +16,7 @@ import { softwareSigner } from '#platform/pki/signer.js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
 import type { PeerLane } from '#platform/wire/peers/peer-network.js';
-import type { ListenerName } from '#rpc/access.js';
+import type { ListenerName } from '#platform/wire/methods.js';
 import { createPeerNetwork, type PeerEvent, type PeerTransport } from '#rpc/peers/peers.js';
 import { startServers } from '#rpc/server.js';
 import { connect } from '#sdk/index.js';

@@ -9,7 +9,7 @@ import { startServers } from '#rpc/server.js';
 import type { RunningServers } from '#rpc/server.js';
 import type { Caller, LabBackend, NodeBackend } from '#rpc/backend.js';
 import type { RpcLimits } from '#rpc/limits.js';
-import type { ListenerName } from '#rpc/access.js';
+import type { ListenerName } from '#platform/wire/methods.js';
 import type { Role } from '#evidence/identity.js';
 import type { Audit, AuditPolicy, Device } from '#state-machine/model.js';
 import { durNs, monoNs, taiNs } from '#base/time/types.js';

@@ -3,7 +3,7 @@
  * bytes: an append of 256 entries costs one copy to send and none to receive.
  */
 
-import { bytesFieldLength, ProtobufReader, ProtobufWriter, wireType } from '../protobuf.js';
+import { bytesFieldLength, ProtobufReader, ProtobufWriter, wireType } from '../encoding/protobuf.js';
 
 /** Field number of each kind. */
 const fields = {

@@ -8,11 +8,11 @@ import {
   decodeLabAppend,
   encodeLabAcknowledgement,
   encodeLabAppend,
-} from '#platform/wire/lab-messages.js';
+} from '#platform/wire/encoding/lab-messages.js';
 import { MalformedMessage } from '#platform/wire/malformed.js';
 import { decodePeerMessage, encodePeerMessage } from '#platform/wire/peers/peer-message.js';
-import { ProtobufReader, ProtobufWriter } from '#platform/wire/protobuf.js';
-import { decodeStatusDetails, encodeStatusDetails } from '#platform/wire/status-details.js';
+import { ProtobufReader, ProtobufWriter } from '#platform/wire/encoding/protobuf.js';
+import { decodeStatusDetails, encodeStatusDetails } from '#platform/wire/encoding/status-details.js';
 import { Random } from '../../../support/evidence/random.js';
 import { runs } from '../../../support/runs.js';
 

@@ -4,7 +4,7 @@
  */
 
 import test from 'ava';
-import type { ListenerName } from '#rpc/access.js';
+import type { ListenerName } from '#platform/wire/methods.js';
 import { fileDescriptorCodec, type FileDescriptor } from '#rpc/services/reflection-descriptors.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { cluster, serverIdentity, startFake, type TestServers } from '../../../support/rpc/fake-node.js';

@@ -10,7 +10,7 @@ import type { ExecutionContext } from 'ava';
 import { measureWallOffsetRange, readMono } from '#clock/monotonic.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
-import type { LabAcknowledgement } from '#platform/wire/lab-messages.js';
+import type { LabAcknowledgement } from '#platform/wire/encoding/lab-messages.js';
 import { unsyncedJournal, unsyncedSlotFiles } from '../../../support/cluster/builds/alterations.js';
 import { alteredBuild } from '../../../support/cluster/builds/altered-build.js';
 import type { Alteration } from '../../../support/cluster/builds/altered-build.js';

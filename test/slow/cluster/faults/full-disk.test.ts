@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
-import type { LabAcknowledgement } from '#platform/wire/lab-messages.js';
+import type { LabAcknowledgement } from '#platform/wire/encoding/lab-messages.js';
 import { recordsOf } from '../../../support/cluster/one-node.js';
 
 const NODE = 'tokyo';

@@ -7,7 +7,7 @@
  * 2^53 − 1, which is enough for these messages.
  */
 
-import { MalformedMessage } from './malformed.js';
+import { MalformedMessage } from '../malformed.js';
 
 /**
  * Views the bytes as a plain Uint8Array. Buffers are not passed on to other modules, because `slice` of a Buffer returns a view, where that

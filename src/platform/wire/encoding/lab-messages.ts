@@ -3,7 +3,7 @@
  * are views of the received message.
  */
 
-import { MalformedMessage } from './malformed.js';
+import { MalformedMessage } from '../malformed.js';
 import { bytesFieldLength, ProtobufReader, ProtobufWriter, varintLength, wireType } from './protobuf.js';
 
 /** Records with consecutive numbers from `firstId` on. */
