@@ -23,6 +23,10 @@ export interface ExaminedFile extends Examined {
   readonly contents?: readonly PackedFile[];
   /** If it lies in a stamped ZIP file. */
   readonly stampsOfZip?: readonly StampFinding[];
+  /** The times of all stamps that match the document, also of those that do not count for it. */
+  readonly matchingTimes?: readonly TaiNs[];
+  /** The times of the tokens that are named after the document, and do not match it. */
+  readonly namesakeTimes?: readonly TaiNs[];
 }
 
 interface Options {
@@ -75,7 +79,7 @@ export async function* examineFolder(
   const examineWithLinks = async (
     file: DocumentFile,
     stampsOfZip: readonly StampFinding[] = [],
-  ): Promise<Examined> => {
+  ): Promise<ExaminedFile> => {
     const own = links.get(file) ?? [];
     const candidates = {
       file,
@@ -88,12 +92,21 @@ export async function* examineFolder(
       linksOfCopy: mayBeCopy(file) ? linksOfCopy : null,
       stampsOfZip,
     };
-    const { examined, links: counted } = await examineCountingStamps(candidates, digests, judge);
+    const {
+      examined,
+      links: counted,
+      matchingTimes = [],
+    } = await examineCountingStamps(candidates, digests, judge);
     for (const { stampFile } of counted) counting.add(stampFile);
     for (const { stampFile, isMatched } of own)
       if (!counting.has(stampFile))
         ignored.set(stampFile, isMatched ? notCountedFor(file.name) : namedAfterOther(baseName(file.name)));
-    return { ...examined, claimedTimes: [...(examined.claimedTimes ?? []), ...pairs.claimedTimesOf(file)] };
+    return {
+      ...examined,
+      file,
+      matchingTimes: [...matchingTimes, ...(pairs.matchingTimes.get(file) ?? []).flat()],
+      namesakeTimes: pairs.namesakeTimes.get(file) ?? [],
+    };
   };
 
   const examine = async (
@@ -106,7 +119,6 @@ export async function* examineFolder(
     const namesake = pairs.namedAfter.get(file);
     const isClosedZip = zips.get(file)?.answer === 'unreadable';
     return {
-      file,
       ...(namesake === undefined
         ? examined
         : explainLoneStamps(examined, namedAfterOther(baseName(namesake.name)))),
@@ -132,7 +144,8 @@ export async function* examineFolder(
     const lines: ExaminedFile[] = [];
     const warnings: [file: string, Warning][] = [];
     /** A file that has no line of its own brings the ZIP file into its periods. */
-    const claimedTimes: (readonly TaiNs[])[] = [outer.claimedTimes ?? []];
+    const onLineOfZip = [outer];
+    const timesOfZip = stampsOfZip.map(({ time }) => time);
     let isAnyUnread = false;
     for (const entry of entries) {
       const inner = documents.has(entry) ? await examine(entry, stampsOfZip) : undefined;
@@ -140,12 +153,13 @@ export async function* examineFolder(
       const path = entry.name.slice(zip.name.length + 1);
       contents.push({ file: path, sha256 });
       if (inner === undefined) continue;
-      if (inner.findings.every(lacksOnlyStamp)) claimedTimes.push(inner.claimedTimes ?? []);
+      if (inner.findings.every(lacksOnlyStamp)) onLineOfZip.push(inner);
       // A password, for example, does not keep the stamp of the ZIP file from covering its files.
       if (inner.isUnread === true && !inner.findings.some(isStamp)) {
         isAnyUnread = true;
         warnings.push([path, notUnpacked]);
-      } else if (!inner.findings.every(lacksOnlyStamp)) lines.push({ ...inner, stampsOfZip });
+      } else if (!inner.findings.every(lacksOnlyStamp))
+        lines.push({ ...inner, stampsOfZip, matchingTimes: [...(inner.matchingTimes ?? []), ...timesOfZip] });
       else if (!bareSignatures.has(entry))
         for (const warning of inner.warnings ?? []) warnings.push([path, warning]);
     }
@@ -155,7 +169,8 @@ export async function* examineFolder(
         ...outer,
         findings: outer.findings.map((one) => ({ ...one, remarks: one.remarks ?? remarks })),
         warnings: [...(outer.warnings ?? []), ...warningsOfContents(warnings)],
-        claimedTimes: claimedTimes.flat(),
+        matchingTimes: onLineOfZip.flatMap(({ matchingTimes = [] }) => matchingTimes),
+        namesakeTimes: onLineOfZip.flatMap(({ namesakeTimes = [] }) => namesakeTimes),
         contents,
       },
       ...lines,
@@ -182,11 +197,11 @@ export async function* examineFolder(
   // A token that no document has accepted must not leave the check.
   for (const [file, why] of ignored)
     if (!counting.has(file) && !documents.has(file))
-      yield { file, ...explainLoneStamps(await examineWithLinks(file), why) };
+      yield explainLoneStamps(await examineWithLinks(file), why);
 }
 
 /** Replaces "no file here matches it" with the reason why the stamp file has no document. */
-const explainLoneStamps = (examined: Examined, fault: Outcome): Examined => ({
+const explainLoneStamps = (examined: ExaminedFile, fault: Outcome): ExaminedFile => ({
   ...examined,
   findings: examined.findings.map((finding) =>
     isStamp(finding) && finding.fault === outcomes.contentMissing ? { ...finding, fault } : finding,

@@ -2,7 +2,6 @@
 
 import { hexOf, latin1Of } from '#base/bytes.js';
 import type { UnsearchedPart } from '#evidence/reasons/table.js';
-import type { TaiNs } from '#base/time/types.js';
 import { revisionComparer } from './pdf/revisions.js';
 import { examineLink, examineStampFile, type Link } from './pairing/detached.js';
 import type { Digests } from './pairing/digests.js';
@@ -53,8 +52,6 @@ export interface Examination {
 }
 
 export interface Examined {
-  /** The times of all stamps that match the document or are named after it, also of those that do not count for it. */
-  readonly claimedTimes?: readonly TaiNs[];
   readonly findings: readonly StampFinding[];
   readonly signatures?: readonly BareSignature[];
   /** Those that do not come from `findings`. */

@@ -13,6 +13,7 @@
  */
 
 import { hexOf } from '#base/bytes.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import { checkSignature } from '#evidence/time-stamp-token.js';
 import { examineDocument, type Examination, type Examined } from '../examine.js';
@@ -40,6 +41,8 @@ export interface Candidates extends Omit<Examination, 'chooseLinks'> {
 export interface Counted {
   readonly examined: Examined;
   readonly links: readonly Link[];
+  /** The times of the stamps that match the document, if some of them may not count. */
+  readonly matchingTimes?: readonly TaiNs[];
 }
 
 /** @param judge is asked only if the stamps of a document may disagree @throws only what `judge` throws */
@@ -50,7 +53,7 @@ export const examineCountingStamps = (
 ): Promise<Counted> => new StampChoice(candidates, digests, judge).examine();
 
 /** What one stamp file, or one stamp inside the document, says if it is taken alone. */
-interface Voice extends Pick<JudgedDocument, 'integrity'> {
+interface Voice extends Pick<JudgedDocument, 'integrity' | 'answer'> {
   readonly link: Link | undefined;
   readonly hasStamp: boolean;
 }
@@ -69,6 +72,15 @@ const linksOf = (voices: readonly Voice[]): readonly Link[] => voices.flatMap(({
 
 const byClaimedTime = (a: Link, b: Link): number =>
   Number(a.claimedTime ?? Infinity) - Number(b.claimedTime ?? Infinity);
+
+/** The one stamp that is kept of a flood: the earliest good one, or else the earliest of a known TSA, since anybody can make the others. */
+function bestOf(voices: readonly Voice[]): readonly Link[] {
+  const ofKnownTsas = voices.filter(
+    ({ integrity, answer }) => isMatching(integrity) && answer !== 'noEvidence',
+  );
+  const best = ofKnownTsas.some(isGood) ? ofKnownTsas.filter(isGood) : ofKnownTsas;
+  return linksOf(best).toSorted(byClaimedTime).slice(0, 1);
+}
 
 /** Only the judge knows the certificate of a token that carries none. */
 const mayBeAltered = (finding: StampFinding): boolean =>
@@ -105,13 +117,14 @@ class StampChoice {
       .filter(({ claimsDocument }) => claimsDocument === true)
       .map(({ stampFile }) => stampMismatch(baseName(stampFile.name)));
     const matching = this.#first.examined.findings.filter(isStamp).filter(({ fault }) => fault === null);
-    const claimedTimes = [
+    const matchingTimes = [
       ...matching.map(({ time }) => time),
       ...this.#ofCopies.flatMap(({ claimedTime }) => claimedTime ?? []),
     ];
     return {
       links,
-      examined: { ...examined, claimedTimes, warnings: [...warnings, ...(examined.warnings ?? [])] },
+      matchingTimes,
+      examined: { ...examined, warnings: [...warnings, ...(examined.warnings ?? [])] },
     };
   }
 
@@ -217,12 +230,9 @@ class StampChoice {
       if (!byContents.has(contents)) byContents.set(contents, link);
     }
     const distinct = [...byContents.values()];
-    const good =
-      this.#goodOwnStamp === null
-        ? linksOf(outsiders.filter(isGood)).toSorted(byClaimedTime).slice(0, 1)
-        : [];
-    const isFlood = distinct.length > MAX_SIGNATURES && (hasOwnStamp || good.length > 0);
-    return isFlood ? [...distinct.filter((link) => !this.#candidates.isOutsider(link)), ...good] : distinct;
+    const kept = this.#goodOwnStamp === null ? bestOf(outsiders) : [];
+    const isFlood = distinct.length > MAX_SIGNATURES && (hasOwnStamp || kept.length > 0);
+    return isFlood ? [...distinct.filter((link) => !this.#candidates.isOutsider(link)), ...kept] : distinct;
   }
 
   /** The findings of each stamp file. Only as many are in memory as a document may have. */
@@ -257,8 +267,9 @@ class StampChoice {
   }
 }
 
-const voiceOf = ({ link, findings }: Part, { integrity }: JudgedDocument): Voice => ({
+const voiceOf = ({ link, findings }: Part, { integrity, answer }: JudgedDocument): Voice => ({
   link,
   integrity,
+  answer,
   hasStamp: findings.some(isStamp),
 });

@@ -2,7 +2,7 @@
  * Decides with which document each token file and detached signature is compared. The first rule that applies counts:
  *
  * 1. A file after which it is named, and which matches it.
- * 2. A file whose full name it bears, although it does not match. Otherwise a copy of the original would hide an alteration.
+ * 2. A file whose full name it bears, beside it or one folder up, although it does not match. Otherwise a copy of the original would hide an alteration.
  * 3. Any file that matches it, and of identical files the nearest, and then the one after which it is named.
  * 4. A file after which it is named, beside it or one folder up, and which no other stamp file matches.
  *
@@ -48,8 +48,10 @@ export interface Pairs {
   readonly remarks: ReadonlyMap<DocumentFile, readonly Reason[]>;
   /** For a stamp file that matches no file: the document after which it is named, and which another stamp file matches. */
   readonly namedAfter: ReadonlyMap<DocumentFile, DocumentFile>;
-  /** The times of the tokens that found no file by their name, and that match the file or are named after it, whichever file got them. */
-  readonly claimedTimesOf: (file: DocumentFile) => readonly TaiNs[];
+  /** For the tokens that found no file by their name: their times, by each file that they match, whichever file got them. */
+  readonly matchingTimes: ReadonlyMap<DocumentFile, readonly (readonly TaiNs[])[]>;
+  /** The same, by each file that they are named after and do not match. */
+  readonly namesakeTimes: ReadonlyMap<DocumentFile, readonly TaiNs[]>;
   /** The token files and detached signatures. */
   readonly stampFiles: ReadonlySet<DocumentFile>;
   /** Those that the pairing has computed, so that no file is hashed twice. */
@@ -125,7 +127,8 @@ export async function pairFiles(
     bareLinks: pairing.bareLinks(stamps),
     remarks: pairing.remarks,
     namedAfter: pairing.namedAfter,
-    claimedTimesOf: (file) => pairing.claimedTimes.get(file)?.flat() ?? [],
+    matchingTimes: pairing.matchingTimes,
+    namesakeTimes: pairing.namesakeTimes,
     stampFiles,
     digests,
   };
@@ -174,7 +177,8 @@ class Pairing {
   readonly links = new Map<DocumentFile, Link[]>();
   readonly remarks = new Map<DocumentFile, readonly Reason[]>();
   readonly namedAfter = new Map<DocumentFile, DocumentFile>();
-  readonly claimedTimes = new Map<DocumentFile, (readonly TaiNs[])[]>();
+  readonly matchingTimes = new Map<DocumentFile, (readonly TaiNs[])[]>();
+  readonly namesakeTimes = new Map<DocumentFile, TaiNs[]>();
   /** By the first of identical files. They share one list, since there may be thousands of them with a token each. */
   readonly #timesOfCopies = new Map<DocumentFile, TaiNs[]>();
   readonly #folder: Pick<Folder, 'containers'>;
@@ -219,8 +223,8 @@ class Pairing {
     let matches = imprint === null ? [] : await this.#searchWhole(imprint);
     if (matches.length === 0 && imprint !== null && !isFullName && !stamp.isSignature)
       matches = await this.#searchParts(imprint);
-    if (stamp.time !== null)
-      this.#claim(stamp.time, [...namesakes, ...this.#namesakesAbove(stampFile)], matches);
+    const above = this.#namesakesAbove(stampFile);
+    if (stamp.time !== null) this.#claim(stamp.time, [...namesakes, ...above], matches);
     const nearest = namedAmong(
       stampFile,
       nearestTo(stampFile, matches.some(isAsked) ? matches.filter(isAsked) : matches),
@@ -235,6 +239,9 @@ class Pairing {
         addTo(this.links, file, { stampFile, remarks, isNamed: true, claimsDocument });
       }
     }
+    if (match !== undefined && !isFullName)
+      for (const file of above)
+        if (isAsked(file) && !matches.includes(file)) addTo(this.links, file, { stampFile, isNamed: true });
     if (match !== undefined && (!isFullName || isAsked(match))) this.#link(stamp, match);
     return isFullName || match !== undefined;
   }
@@ -333,12 +340,12 @@ class Pairing {
 
   /** An added copy or stamp may decide which file gets a token, but not in which period a document appears. */
   #claim(time: TaiNs, namesakes: readonly DocumentFile[], matches: readonly DocumentFile[]): void {
-    for (const file of namesakes) addTo(this.claimedTimes, file, [time]);
+    for (const file of namesakes) if (!matches.includes(file)) addTo(this.namesakeTimes, file, time);
     const [first] = matches;
     if (first === undefined) return;
     const times = this.#timesOfCopies.get(first) ?? [];
     this.#timesOfCopies.set(first, times);
-    if (times.length === 0) for (const file of matches) addTo(this.claimedTimes, file, times);
+    if (times.length === 0) for (const file of matches) addTo(this.matchingTimes, file, times);
     times.push(time);
   }
 

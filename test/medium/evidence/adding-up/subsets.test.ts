@@ -4,20 +4,12 @@ import test from 'ava';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { brokenLaws, Reader } from '../../../support/answers/adding-up/laws.js';
 import { proofOf } from '../../../support/answers/adding-up/served-tsa.js';
+import { membersOf, subsetsOf } from '../../../support/answers/adding-up/subsets.js';
 import { worlds, type Dispute } from '../../../support/answers/adding-up/worlds.js';
-import { runs } from '../../../support/runs.js';
-
-/** Subsets as bit masks: all with at most two files, and then the others in a scattered order. */
-function subsetsOf(count: number): readonly number[] {
-  const all = Array.from({ length: 2 ** count }, (_, i) => (i * 2_731) % 2 ** count);
-  const isSmall = (mask: number): boolean => mask.toString(2).replaceAll('0', '').length <= 2;
-  const large = all.filter((mask) => !isSmall(mask));
-  return [...all.filter(isSmall), ...large.slice(0, runs(large.length, 20))];
-}
 
 /** Every third subset lies loose, and the others are proof files. */
 function filesOf({ genuine, token }: Dispute, mask: number): readonly Uint8Array[] {
-  const chosen = genuine.filter(({ files }, i) => (mask >> i) % 2 === 1 && files.length > 0);
+  const chosen = membersOf(genuine, mask).filter(({ files }) => files.length > 0);
   const isLoose = (files: readonly Uint8Array[]): boolean =>
     mask % 3 === 0 || files.some((file) => kindOfEvidence(file) === 'evidence');
   return chosen.flatMap(({ files }) => (isLoose(files) ? files : [proofOf(token, files)]));
@@ -34,14 +26,14 @@ for (const [name, tell] of Object.entries(worlds))
       const whole = await reader.ask([...current, ...filesOf(dispute, 2 ** dispute.genuine.length - 2)]);
       t.is(whole.answer, dispute.truth === 'unknown' ? 'noEvidence' : dispute.truth, dispute.title);
       t.is(own.answer === 'yes', dispute.truth === 'yes' || dispute.truth === 'no', dispute.title);
-      for (const mask of subsetsOf(dispute.genuine.length)) {
+      for (const mask of subsetsOf(dispute.genuine.length, 2, 20)) {
         const sent = filesOf(dispute, mask);
         const beside = await reader.ask(mask % 2 === 0 ? [...current, ...sent] : [...sent, ...current]);
         const laws = [
           ...brokenLaws(dispute, own, beside),
           ...brokenLaws(dispute, null, await reader.ask(sent)),
         ];
-        const names = dispute.genuine.filter((_, i) => (mask >> i) % 2 === 1).map((one) => one.name);
+        const names = membersOf(dispute.genuine, mask).map((one) => one.name);
         broken.push(...laws.map((law) => `${law}: ${dispute.title}, with ${names.join(', ')}`));
       }
     }
