@@ -71,10 +71,11 @@ export const withoutExtension = (name: string): string => name.replace(/\.[^./\\
 const folded = (name: string): string => name.normalize('NFC').toLowerCase();
 
 /** Browsers and file managers tell files of one name apart as `invoice (1).txt` or `invoice(1).txt`. */
-const unnumbered = (name: string): string => folded(baseName(name)).replace(/ ?\(\d+\)/g, '');
+export const unnumberedPath = (name: string): string =>
+  folderOf(name) + folded(baseName(name)).replace(/ ?\(\d+\)/g, '');
 
 export const areNumberedNamesakes = (a: string, b: string): boolean =>
-  folderOf(a) === folderOf(b) && unnumbered(a) === unnumbered(b);
+  unnumberedPath(a) === unnumberedPath(b);
 
 export function addTo<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
   const list = lists.get(key);

@@ -7,9 +7,10 @@ import { max } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { publishedBy } from '#evidence/coverage/judge.js';
-import { isTokenName, PROOF_EXTENSION } from '../documents/names.js';
+import { addTo, isTokenName, PROOF_EXTENSION, unnumberedPath, withoutExtension } from '../documents/names.js';
 import type { CheckRecord, RefusedEvidence } from '../documents/record.js';
-import { collectMissingLists, type DocumentResult } from '../documents/rows.js';
+import { collectMissingLists, isMatching, needsReview, type DocumentResult } from '../documents/rows.js';
+import { isStampMismatch } from '../documents/warnings.js';
 
 export type FileProblem =
   /** A document has no stamp. Its stamp file may have been forgotten. */
@@ -20,6 +21,10 @@ export type FileProblem =
   | 'stampFileUnreadable'
   /** A document does not match its stamp file, and the proof file of that document is for another stamp. */
   | 'otherStampFile'
+  /** A stamp file bears the name of a document that only another stamp matches. It was added by mistake, or shows an edit. */
+  | 'mismatchedStampFile'
+  /** A stamp file is empty or cut off, and another stamp matches its document. */
+  | 'spareStampFileUnreadable'
   /** A stamp file matches no document. */
   | 'documentMissing'
   /** A document cannot be read. */
@@ -40,11 +45,17 @@ export interface StepAdvice {
   readonly missingLists: readonly string[];
   /** What is missing is the CRL of a CA, and no evidence of a TAA. */
   readonly needsCrl?: true;
+  /** The documents match their stamps, so the sender has no other original to give. */
+  readonly isIntact?: true;
+  /** The stamp files that do not match the documents. The reader may have taken the wrong ones. */
+  readonly unmatchedStampFiles?: readonly string[];
+  /** The evidence knows none of the documents' TSAs. */
+  readonly isTsaUnknown?: boolean;
 }
 
 export type Advice = { readonly files: readonly string[] } & ({ readonly problem: FileProblem } | StepAdvice);
 
-/** The problems of files come first, and then the steps, the most urgent first. A document with a problem gets no step. */
+/** The problems of files come first, and then the steps, the most urgent first. A document with a problem of its own gets no step. */
 export function listAdvice(record: CheckRecord): readonly Advice[] {
   const { documents, strayProofs = [], refusedEvidence, checkedAt } = record;
   const problems = new Map<FileProblem, string[]>();
@@ -55,10 +66,14 @@ export function listAdvice(record: CheckRecord): readonly Advice[] {
   };
   const stray = new Set(strayProofs);
   const withStep: DocumentResult[] = [];
+  const mismatches = findMismatches(documents);
+  note('mismatchedStampFile', [...mismatches.stampFiles]);
   for (const document of documents) {
+    if (mismatches.stampFiles.has(document.file)) continue;
+    if (isMatching(document.integrity)) note('spareStampFileUnreadable', brokenStampFiles(document));
     const found = problemOfDocument(document, stray);
-    if (found === null) withStep.push(document);
-    else note(found.problem, found.files);
+    if (found !== null) note(found.problem, found.files);
+    else if (document.next !== 'review' || !mismatches.explained.has(document)) withStep.push(document);
   }
   // Such a proof file may be the right one for a stamp that is still to come.
   const awaitsStamp = [
@@ -74,22 +89,52 @@ export function listAdvice(record: CheckRecord): readonly Advice[] {
   return [...[...problems].map(([problem, files]) => ({ problem, files })), ...stepsFor(withStep, checkedAt)];
 }
 
+/**
+ * The stamp files that give a document the warning `stampMismatch`, and the documents that show no other sign of an edit. A stamp file that
+ * counts for another document has no line of its own, and is not among them, because its removal would cost that document its stamp.
+ */
+function findMismatches(documents: readonly DocumentResult[]): {
+  readonly stampFiles: ReadonlySet<string>;
+  readonly explained: ReadonlySet<DocumentResult>;
+} {
+  const byDocumentName = new Map<string, string[]>();
+  for (const { file, reasonCodes } of documents)
+    if (reasonCodes.includes('NAMED_AFTER_OTHER_FILE'))
+      addTo(byDocumentName, unnumberedPath(withoutExtension(file)), file);
+  const stampFiles = new Set<string>();
+  const explained = new Set<DocumentResult>();
+  for (const document of documents.filter(({ warnings }) => warnings.some(isStampMismatch))) {
+    const named = byDocumentName.get(unnumberedPath(document.file)) ?? [];
+    for (const file of named) stampFiles.add(file);
+    const warnings = document.warnings.filter((warning) => !isStampMismatch(warning));
+    if (named.length > 0 && !needsReview({ warnings })) explained.add(document);
+  }
+  return { stampFiles, explained };
+}
+
+const brokenStampFiles = ({ rows }: DocumentResult): readonly string[] =>
+  rows
+    .filter(({ answer, time, file }) => answer === 'unreadable' && time === null && isTokenName(file))
+    .map(({ file }) => file);
+
+const unmatchedStampFiles = ({ rows }: DocumentResult): readonly string[] =>
+  rows.filter(({ document, answer }) => document !== null && answer === 'altered').map(({ file }) => file);
+
 function problemOfDocument(
-  { file, answer, rows }: DocumentResult,
+  document: DocumentResult,
   strayProofs: ReadonlySet<string>,
 ): { readonly problem: FileProblem; readonly files: readonly string[] } | null {
-  const stampFiles = (rowAnswer: string): readonly string[] =>
-    rows.filter((row) => row.document !== null && row.answer === rowAnswer).map((row) => row.file);
+  const { file, answer } = document;
   if (answer === 'contentMissing') return { problem: 'documentMissing', files: [file] };
   if (answer === 'noStamp')
     return { problem: strayProofs.size > 0 ? 'stampFileMissing' : 'noStamp', files: [file] };
   if (answer === 'unreadable') {
-    const broken = rows.filter((row) => row.time === null && isTokenName(row.file)).map((row) => row.file);
+    const broken = brokenStampFiles(document);
     if (broken.length > 0) return { problem: 'stampFileUnreadable', files: broken };
     return { problem: 'documentUnreadable', files: [file] };
   }
   const unmatched =
-    answer === 'altered' && strayProofs.has(file + PROOF_EXTENSION) ? stampFiles('altered') : [];
+    answer === 'altered' && strayProofs.has(file + PROOF_EXTENSION) ? unmatchedStampFiles(document) : [];
   return unmatched.length === 0 ? null : { problem: 'otherStampFile', files: unmatched };
 }
 
@@ -102,17 +147,22 @@ const needsCrl = ({ reasonCodes, next }: DocumentResult): boolean =>
   (next === 'wait' || next === 'fetchEvidence') &&
   (reasonCodes.includes('ADD_CRL') || reasonCodes.includes('ADD_CRL_AFTER'));
 
-export const stepsFor = (documents: readonly DocumentResult[], now: TaiNs): readonly Advice[] => [
-  ...listSteps(
-    documents.filter((one) => !needsCrl(one)),
-    now,
-  ),
-  ...listSteps(documents.filter(needsCrl), now).map((step) => ({
-    ...step,
-    publishedAt: null,
-    needsCrl: true as const,
-  })),
-];
+const lacksOnlyDate = ({ next, integrity }: DocumentResult): boolean =>
+  next === 'askSender' && isMatching(integrity);
+
+export function stepsFor(documents: readonly DocumentResult[], now: TaiNs): readonly Advice[] {
+  const others = documents.filter((one) => !needsCrl(one) && !lacksOnlyDate(one));
+  const ofDates = listSteps(documents.filter(lacksOnlyDate), now);
+  const ofCrls = listSteps(documents.filter(needsCrl), now);
+  const ofTaas = [
+    ...listSteps(others, now),
+    ...ofDates.map((step) => ({ ...step, isIntact: true as const })),
+  ];
+  return [
+    ...ofTaas.toSorted((a, b) => mostUrgentFirst(a.step, b.step)),
+    ...ofCrls.map((step) => ({ ...step, publishedAt: null, needsCrl: true as const })),
+  ];
+}
 
 function listSteps(documents: readonly DocumentResult[], now: TaiNs): readonly (Advice & StepAdvice)[] {
   const steps = [...new Set(documents.map(({ next }) => next))].filter((next) => next !== 'none');
@@ -126,6 +176,8 @@ function listSteps(documents: readonly DocumentResult[], now: TaiNs): readonly (
       askAgainAt: dates.length === 0 ? null : dates.reduce(max),
       publishedAt: times.length === 0 ? null : pendingPublication(times.reduce(max), now),
       missingLists: collectMissingLists(own.flatMap(({ rows }) => rows)),
+      unmatchedStampFiles: own.flatMap(unmatchedStampFiles),
+      isTsaUnknown: own.every(({ answer }) => answer === 'noEvidence'),
     };
   });
 }

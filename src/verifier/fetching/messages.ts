@@ -1,6 +1,6 @@
 /** The words for a fault of a web server: what has happened, and whom to tell. */
 
-import { bilingual, type Bilingual } from '#evidence/messages/text.js';
+import { bilingual, untranslated, type Bilingual } from '#evidence/messages/text.js';
 import { timeText } from '../documents/output/table.js';
 import type { FailureCause, ServerFault, ServerWarning } from './faults.js';
 
@@ -47,8 +47,8 @@ const faultWords: Readonly<Record<FailureCause, FaultWords>> = {
   busy: { what: bilingual('the server is busy', 'サーバが混雑しています'), remedy: tellTaaIfItLasts },
   redirected: {
     what: bilingual(
-      'the server redirects, and no redirection is followed',
-      'サーバが別のアドレスに転送しようとしました',
+      'the server names another address in place of the file, such as that of a login page',
+      'ファイルの代わりに、ログイン画面など別のアドレスが案内されました',
     ),
     remedy: askAdministrator,
   },
@@ -90,11 +90,17 @@ const faultWords: Readonly<Record<FailureCause, FaultWords>> = {
   },
 };
 
+/** To follow a clause. Empty without a status. */
+export function statusNote(statuses: readonly number[]): Bilingual {
+  if (statuses.length === 0) return untranslated('');
+  return bilingual(` (HTTP ${statuses.join(', ')})`, `（HTTP ${statuses.join('、')}）`);
+}
+
 /** Without the detail, which is for engineers. */
 export function wordsOfFault({ cause, status }: ServerFault): FaultWords {
   const { what, remedy } = faultWords[cause];
-  if (status === undefined) return { what, remedy };
-  return { what: bilingual(`${what.en} (HTTP ${status})`, `${what.ja}（HTTP ${status}）`), remedy };
+  const note = statusNote(status === undefined ? [] : [status]);
+  return { what: bilingual(what.en + note.en, what.ja + note.ja), remedy };
 }
 
 /** For a terminal or a program's log. */

@@ -46,9 +46,10 @@ export interface FailedFetch {
 
 /** What the button would fetch. The evidence files come first, because only they tell which lists are needed. */
 export type Offer = { readonly of: 'evidence' | 'lists'; readonly lists: readonly string[] } &
-  /** `unpublished`: the server has none of the lists. `onDisk`: the page was saved, and has no server to ask. */
+  /** `unpublished`: the server has given none of the lists, with these HTTP statuses. `onDisk`: the page was saved, and has no server to ask. */
   (
-    | { readonly state: 'new' | 'unpublished' | 'onDisk' }
+    | { readonly state: 'new' | 'onDisk' }
+    | { readonly state: 'unpublished'; readonly statuses: readonly number[] }
     | { readonly state: 'failed'; readonly failure: FailedFetch }
   );
 
@@ -105,7 +106,9 @@ export class FetchedFiles {
     if (this.#address.startsWith('file:')) return of === 'lists' ? { of, lists, state: 'onDisk' } : null;
     const failure = this.#failureAmong(names);
     if (failure !== undefined) return { of, lists, state: 'failed', failure };
-    return { of, lists, state: names.every((name) => this.#absent.has(name)) ? 'unpublished' : 'new' };
+    if (!names.every((name) => this.#absent.has(name))) return { of, lists, state: 'new' };
+    const statuses = new Set(names.map((name) => this.#absent.get(name)));
+    return { of, lists, state: 'unpublished', statuses: [...statuses].filter((one) => one !== undefined) };
   }
 
   readonly isUnfetched: IsUnfetched = (tokens, missingLists, unrecorded) => {

@@ -6,6 +6,7 @@ import { abridged } from '../../documents/output/summary.js';
 import { timeText } from '../../documents/output/table.js';
 import type { Advice, FileProblem, StepAdvice } from '../../examination/advice.js';
 import { someNames } from '../../documents/output/report/check-report.js';
+import { statusNote } from '../../fetching/messages.js';
 import type { Means, Step } from './banner.js';
 
 export function aboutFiles(files: readonly string[], text: Bilingual): Bilingual {
@@ -31,6 +32,14 @@ export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
   otherStampFile: bilingual(
     'This stamp file fits neither the document nor its proof file. Replace it with the stamp file that came with the document.',
     'このタイムスタンプのファイルは、文書にも証明ファイルにも対応していません。文書と一緒に受け取ったファイルに差し替えてください。',
+  ),
+  mismatchedStampFile: bilingual(
+    'This stamp file bears the name of a document that it does not fit. Ask the sender why, since the document may have been changed and stamped again.',
+    'このタイムスタンプのファイルは、名前が対応する文書と一致しません。文書の変更後にタイムスタンプが付与し直された可能性があるため、提供者に理由を確認してください。',
+  ),
+  spareStampFileUnreadable: bilingual(
+    'This stamp file cannot be read, but another stamp matches its document. Ask the sender for the complete file, unless that is the other stamp.',
+    'このタイムスタンプのファイルは読み取れませんが、文書は別のタイムスタンプと一致しています。完全なファイルがまだ届いていなければ、提供者に請求してください。',
   ),
   documentMissing: bilingual(
     'This stamp counts for none of these documents. Add its document with “Choose files”.',
@@ -67,6 +76,23 @@ const removalWords: Readonly<Partial<Record<FileProblem, Bilingual>>> = {
   noStamp: bilingual(
     'This document holds no time-stamp. Add its stamp file (.tsr, .tst or .p7s) from its sender with “Choose files”, or press “Remove” to go on without this document.',
     'この文書には、タイムスタンプが含まれていません。提供者から受け取ったタイムスタンプのファイル（.tsr、.tst、.p7s）を「ファイルを選択」から追加するか、検証が不要であれば「外す」を押してください。',
+  ),
+  stampFileUnreadable: bilingual(
+    'This stamp file is empty, cut off or holds no stamp. Press “Remove”, and add the complete file, which the sender has.',
+    'このタイムスタンプのファイルは、空であるか、途中で切れているか、タイムスタンプを含んでいません。「外す」を押し、完全なファイルを提供者から入手して追加してください。',
+  ),
+  otherStampFile: bilingual(
+    'This stamp file fits neither the document nor its proof file. Press “Remove”, and add the stamp file that came with the document.',
+    'このタイムスタンプのファイルは、文書にも証明ファイルにも対応していません。「外す」を押し、文書と一緒に受け取ったファイルを追加してください。',
+  ),
+  // The removal ends the only sign of an edit, so the words must not advise it for a file that came with the document.
+  mismatchedStampFile: bilingual(
+    'This stamp file bears the name of a document that it does not fit. If you added it by mistake, press “Remove”; if it came with the document, ask the sender why, since the document may have been changed and stamped again.',
+    'このタイムスタンプのファイルは、名前が対応する文書と一致しません。誤って追加した場合は「外す」を押し、文書と一緒に届いた場合は、文書の変更後にタイムスタンプが付与し直された可能性があるため、提供者に理由を確認してください。',
+  ),
+  spareStampFileUnreadable: bilingual(
+    'This stamp file cannot be read, but another stamp matches its document. If you have added the complete file since, press “Remove”; otherwise ask the sender for that file.',
+    'このタイムスタンプのファイルは読み取れませんが、文書は別のタイムスタンプと一致しています。完全なファイルを追加済みであれば「外す」を押し、そうでなければ提供者に請求してください。',
   ),
   documentUnreadable: bilingual(
     'This file cannot be read, or was changed after you added it. Press “Remove”, and add the file again, or get it again from its sender.',
@@ -111,6 +137,21 @@ const stepWords: Readonly<Record<Exclude<StepAdvice['step'], 'wait'>, Bilingual>
   ),
 };
 
+const askAboutDate = bilingual(
+  'The document matches its stamp, but its date is not proven, so ask the sender for another stamp or other proof of the date.',
+  '文書はタイムスタンプと一致していますが、その日付は証明されないため、別のタイムスタンプなど日付を裏付けるものを提供者に請求してください。',
+);
+
+const ifWrongStampFile = bilingual(
+  'The document was compared with this stamp file. If that is the wrong one, add the right one with “Choose files”.',
+  '文書は、このタイムスタンプのファイルと照合しました。ファイルを取り違えた場合は、正しいものを「ファイルを選択」から追加してください。',
+);
+
+const ifTsaWithoutTaa = bilingual(
+  'If no TAA audits this TSA, there is no proof file. You can then check the stamp with a root certificate that you trust, under “More options”.',
+  'この TSA がどの TAA の時刻監査も受けていない場合、証明ファイルはありません。その場合は、「詳細設定」で自分が信頼するルート証明書を選択すると、タイムスタンプを検証できます。',
+);
+
 function crlText(askAgainAt: TaiNs | null): Bilingual {
   if (askAgainAt === null)
     return bilingual(
@@ -152,19 +193,25 @@ function awaitsPublication({ step, publishedAt }: StepAdvice, { isPublished }: M
 }
 
 export function stepOfAnswer(advice: StepAdvice, means: Means): Step {
-  const { step, askAgainAt, publishedAt, missingLists } = advice;
+  const { step, askAgainAt, publishedAt, missingLists, unmatchedStampFiles = [] } = advice;
+  if (advice.isIntact === true) return { text: askAboutDate };
   if (advice.needsCrl === true) return { text: crlText(askAgainAt) };
   const isPublishedLater = publishedAt !== null && (askAgainAt === null || askAgainAt < publishedAt);
   if (awaitsPublication(advice, means))
     return { text: comeBackText(isPublishedLater ? publishedAt : askAgainAt) };
-  if (step === 'fetchLists' && means.offer?.state === 'unpublished')
+  if (step === 'fetchLists' && means.offer?.state === 'unpublished') {
+    const { en, ja } = statusNote(means.offer.statuses);
     return {
       text: bilingual(
-        'The server lacks the TSA’s list for that hour, so ask the sender or the TSA for the proof file (.proof), and add it here.',
-        'その時間帯の TSA の一覧がサーバにないため、証明ファイル（.proof）を提供者か TSA に請求して、ここに追加してください。',
+        `The server has not given the TSA’s list for that hour${en}, so ask the sender or the TSA for the proof file (.proof), and add it here.`,
+        `その時間帯の TSA の一覧をサーバから取得できなかったため${ja}、証明ファイル（.proof）を提供者か TSA に請求して、ここに追加してください。`,
       ),
     };
+  }
   const details: Bilingual[] = [];
+  if (unmatchedStampFiles.length > 0) details.push(aboutFiles(unmatchedStampFiles, ifWrongStampFile));
+  if (step === 'askForProof' && advice.isTsaUnknown === true && means.isPublished)
+    details.push(ifTsaWithoutTaa);
   if (isPublishedLater && (step === 'wait' || step === 'fetchEvidence')) {
     const { en, ja } = timeText(publishedAt);
     details.push(

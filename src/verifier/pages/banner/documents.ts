@@ -13,7 +13,7 @@ import {
   warningsLine,
 } from '../../documents/output/summary.js';
 import type { CheckRecord } from '../../documents/record.js';
-import type { DocumentResult } from '../../documents/rows.js';
+import { needsReview, type DocumentResult } from '../../documents/rows.js';
 import { listAdvice, stepsFor, type Advice } from '../../examination/advice.js';
 import type { Offer } from '../fetched-files.js';
 import type { NoAnswer } from '../outcome.js';
@@ -109,7 +109,7 @@ function beforeFetching(record: CheckRecord, means: Means): DocumentsBanner | nu
 /** No evidence changes what such advice is about. */
 const isAboutDocument = (advice: Advice): boolean =>
   'problem' in advice
-    ? advice.problem === 'otherStampFile'
+    ? advice.problem === 'otherStampFile' || advice.problem === 'mismatchedStampFile'
     : advice.step === 'askSender' || advice.step === 'review';
 
 const isRemark = (advice: Advice): boolean => 'problem' in advice && advice.problem === 'evidenceNotNeeded';
@@ -117,13 +117,18 @@ const isRemark = (advice: Advice): boolean => 'problem' in advice && advice.prob
 /** Most folders hold a note without a stamp, which must not hide the step for the stamped documents. */
 const isAboutUnstamped = (advice: Advice): boolean => 'problem' in advice && advice.problem === 'noStamp';
 
+/** Evidence is about the time of a stamp, which says nothing of a document that no stamp fits. */
+const hasFittingStamp = ({ integrity }: DocumentResult): boolean =>
+  integrity !== 'unchecked' && integrity !== 'altered';
+
 /** The next step belongs to the title: first an edit, which no evidence mends, then whatever a click can bring, and then the rest. */
 function ofResults(record: CheckRecord, means: Means): Banner {
   const { documents, strayProofs = [] } = record;
   const result = resultHeadline(record);
-  const isEdited = result.tone === 'bad' || documents.some(({ next }) => next === 'review');
+  const isEdited = result.tone === 'bad' || documents.some(needsReview);
   const isAnswered = documents.every(({ next }) => next === 'none');
-  const byFetching = fetchStep(means, isAnswered ? 'reports' : 'answer');
+  const isWorthFetching = documents.some(hasFittingStamp) || means.offer?.state === 'failed';
+  const byFetching = isWorthFetching ? fetchStep(means, isAnswered ? 'reports' : 'answer') : null;
   // Until the evidence is fetched, nobody knows whether a visitor must wait or ask for a file.
   const advice = listAdvice(record).filter(
     (one) => byFetching === null || 'problem' in one || isAboutDocument(one),

@@ -9,7 +9,7 @@ import {
   type Bilingual,
 } from '#evidence/messages/text.js';
 import { abridged } from '../../documents/output/summary.js';
-import { wordsOfFault, wordsOfWarning } from '../../fetching/messages.js';
+import { statusNote, wordsOfFault, wordsOfWarning } from '../../fetching/messages.js';
 import type { FailedFetch, Offer } from '../fetched-files.js';
 import type { Means, Step } from './banner.js';
 
@@ -69,13 +69,15 @@ const evidenceFailure = bilingual(
 );
 
 /** The text beside the button. */
-export function offerText({ of, lists, state }: Offer): Bilingual {
+export function offerText(offer: Offer): Bilingual {
+  const { of, lists, state } = offer;
   if (of === 'evidence') return state === 'failed' ? evidenceFailure : evidenceRequest;
   const listed = abridged(lists);
   const need = bilingual(
     `Your stamps need ${lists.length} of the TSA’s hourly lists.`,
     `検証には、TSA の 1 時間ごとの一覧が ${lists.length} 個必要です。`,
   );
+  const status = statusNote(offer.state === 'unpublished' ? offer.statuses : []);
   const advice = {
     new: bilingual(
       'Fetching shows the server of this page the hours of your stamps. Your files and their names are not sent.',
@@ -83,8 +85,8 @@ export function offerText({ of, lists, state }: Offer): Bilingual {
     ),
     failed: null,
     unpublished: bilingual(
-      'The server does not have them. The button asks again.',
-      'サーバにはありません。ボタンを押すと、もう一度問い合わせます。',
+      `The server has not given them${status.en}. A list is published within four days of its hour, so tell the TAA if your stamps are older. The button asks again.`,
+      `サーバから取得できませんでした${status.ja}。一覧は 4 日以内に公開されるため、それより古いタイムスタンプの場合は TAA に連絡してください。ボタンを押すと、もう一度問い合わせます。`,
     ),
     onDisk: bilingual(
       `Download ${listed} from the folder where this page is published, and add the files here.`,

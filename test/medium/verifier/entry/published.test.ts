@@ -180,7 +180,7 @@ test('without a cached copy, no fault of the server lets a proof pass, or sends 
     [INDEX, foreign as Uint8Array, /another TAA/],
     [INDEX, new Uint8Array(17 << 20), /larger than/],
     [EVIDENCE, 403, /refuses the request \(HTTP 403\)/],
-    [EVIDENCE, 302, /redirects.*HTTP 302/],
+    [EVIDENCE, 302, /names another address.*HTTP 302/],
     [EVIDENCE, evidence.subarray(0, -9), /incomplete/],
     [EVIDENCE, ofOther, /not the evidence file that the index names/],
     [EVIDENCE, proof, /./],

@@ -75,6 +75,8 @@ test('each fault of the files gets its own advice, and no other', async (t) => {
     ['stampFileMissing', { 'a.txt': invoice, 'a.txt.proof': proof }],
     ['stampFileUnreadable', { ...good, 'a.tsr': token.subarray(0, 300) }],
     ['otherStampFile', { ...good, 'a.tsr': tokenOver(second) }],
+    ['mismatchedStampFile', { ...good, 'a.txt.tsr': tokenOver(second) }],
+    ['spareStampFileUnreadable', { ...good, 'a.txt.tsr': token.subarray(0, 300) }],
     ['documentUnreadable', { ...good, 'b.zip': bytesOf('PK\x03\x04 and no more') }],
     ['strayProof', { ...good, 'b.proof': secondProof }],
     ['evidenceUnreadable', { ...stamped, 'a.txt.proof': cutOff }],
@@ -84,7 +86,7 @@ test('each fault of the files gets its own advice, and no other', async (t) => {
   ];
   for (const [problem, files] of cases) {
     const lead = await leadOf(reader, files);
-    const given = Object.entries(problemWords).filter(([, { en }]) => lead.includes(en.slice(0, 60)));
+    const given = Object.entries(problemWords).filter(([, { en }]) => lead.includes(en.slice(0, 50)));
     t.deepEqual(
       given.map(([name]) => name),
       [problem],
@@ -194,4 +196,54 @@ test('a note without a stamp does not take the next step from a stamped document
     'note.txt': bytesOf('a note'),
   });
   t.regex(banner?.lead.en ?? '', /a\.txt.: Ask the sender or the TSA for the proof file/);
+});
+
+test('the banner offers to remove the wrong or cut-off one of two stamp files of one name, in either order', async (t) => {
+  const { reader, token, proof, secondToken } = await story();
+  for (const [bad, english, japanese] of [
+    [secondToken, /by mistake, press “Remove”; .*may have been changed/, /誤って追加した場合は「外す」/],
+    [token.subarray(0, 300), /[Pp]ress “Remove”/, /「外す」を押し/],
+  ] as const)
+    for (const [first, later, badName] of [
+      [bad, token, 'a.txt.tsr'],
+      [token, bad, 'a (2).txt.tsr'],
+    ] as const) {
+      const { banner } = await reader.checkOnPage(
+        { 'a.txt': invoice, 'a.txt.proof': proof },
+        { 'a.txt.tsr': first },
+        { 'a.txt.tsr': later },
+      );
+      t.like(banner, { tone: 'doubt', action: { is: 'remove', files: [badName] } });
+      t.regex(banner?.lead.en ?? '', english);
+      t.regex(banner?.lead.ja ?? '', japanese);
+    }
+});
+
+test('a wrong stamp file is not offered for removal if it lies in a ZIP file, or dates another document', async (t) => {
+  const { reader, token, proof, secondToken, secondProof } = await story();
+  const files = { 'a.txt': invoice, 'a.tsr': token, 'a.txt.proof': proof, 'a.txt.tsr': secondToken };
+  const inZip = (await reader.checkOnPage({ 'sent.zip': zipOf(Object.entries(files)) })).banner;
+  t.is(inZip?.action, undefined);
+  t.regex(inZip?.lead.en ?? '', /does not fit\. Ask the sender why/);
+  const { banner } = await reader.checkOnPage({ ...files, 'b.txt': second, 'b.txt.proof': secondProof });
+  t.is(banner?.action, undefined);
+  t.regex(banner?.lead.en ?? '', /a\.txt.: Read the warning/);
+});
+
+test('an altered document names the stamp file with which it was compared', async (t) => {
+  const { reader, secondToken } = await story();
+  t.regex(
+    await leadOf(reader, { 'a.txt': invoice, 'a.txt.tsr': secondToken }),
+    /^a\.txt\.tsr: The document was compared with this stamp file/m,
+  );
+});
+
+test('nobody is asked for the original of a document whose date alone is in doubt', async (t) => {
+  const scene = new StampingTsa();
+  const token = scene.stamp(invoice);
+  scene.doubtLastToken();
+  const files = { 'a.txt': invoice, 'a.tsr': token, 'a.txt.proof': await scene.settle().proof() };
+  const lead = await leadOf(new Reader(scene.genesis, scene.now), files);
+  t.regex(lead, /^a\.txt: The document matches its stamp, but its date is not proven/m);
+  t.notRegex(lead, /original/);
 });

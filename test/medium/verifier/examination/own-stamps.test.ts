@@ -317,7 +317,7 @@ test('on the page, a wrong and a right token of one name give the same result in
       ...tokens.map((token) => ({ 'invoice.txt.tsr': token })),
     );
     t.like(results['invoice.txt'], { answer: 'yes', next: 'review' });
-    t.regex(banner?.lead.en ?? '', /invoice\.txt.: Read the warning/);
+    t.regex(banner?.lead.en ?? '', /\.txt\.tsr.: This stamp file bears the name of a document/);
     t.regex(Object.keys(results).join(), /invoice( \(2\))?\.txt\.tsr/, 'the wrong token has its own line');
   }
 });

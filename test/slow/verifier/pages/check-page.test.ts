@@ -188,7 +188,7 @@ test.serial(
     t.notRegex(await page.locator('main').innerText(), /does not have/);
     isDown = false;
     await button.click();
-    await says('The server does not have them');
+    await says('The server has not given them (HTTP 404)');
     await says("Add the TSA's list");
     site.set(listUrl, readFileSync(list));
     await button.click();

@@ -237,3 +237,60 @@ test.serial(
     await says(/1 Provisional\.\s+.fresh\.pdf.: Come back to this page after 20/);
   },
 );
+
+test.serial(
+  "the folder's page says to fetch only once a stamp fits, and one click removes a wrong stamp file",
+  async (t) => {
+    const { token, ofOther, page, give, says, button } = await visitFolder(t);
+    await give({ 'contract.txt': bytesOf('a contract'), 'receipt.tsr': ofOther });
+    await says('1 No stamp; 1 No document');
+    t.notRegex(await page.locator('main').innerText(), /press “Fetch/);
+    await page.getByRole('button', { name: 'Remove: receipt.tsr' }).click();
+    await give({ 'contract.txt.tsr': ofOther });
+    await says('1 Altered');
+    await give({ 'contract.txt.tsr': token });
+    await page.locator('#verdict').getByText('If you added it by mistake, press “Remove”').waitFor();
+    await page.locator('#action').click();
+    await says('To check the date, press “Fetch the evidence”.');
+    await button.click();
+    await says('1 document: 1 Yes');
+  },
+);
+
+test.serial(
+  "the folder's page gives the status of a recent list, and plain words for a redirection",
+  async (t) => {
+    const { invoice, evidence, list, site, page, give, says, button } = await visitFolder(t);
+    await give({ 'invoice.pdf': invoice });
+    site.files.set(EVIDENCE, 302);
+    site.headers = { location: '/login' };
+    await button.click();
+    await says('The server names another address in place of the file');
+    site.files.set(EVIDENCE, evidence);
+    site.files.set(list.name, 403);
+    await button.click();
+    await says('Come back to this page');
+    await page.locator('#lists').getByText('The server has not given them (HTTP 403)').waitFor();
+    await page.getByRole('link', { name: '日本語' }).click();
+    t.regex(await page.locator('#lists').innerText(), /取得できませんでした（HTTP 403）/);
+  },
+);
+
+test.serial(
+  "the folder's page names the way to check the stamp of a TSA that it does not know",
+  async (t) => {
+    const { tsa, page, give, says, button } = await visitFolder(t);
+    const unit = createUnit('Unknown TSA', { notBefore: 1e9, notAfter: 4e9 });
+    const order = bytesOf('an order');
+    await give({
+      'order.txt': order,
+      'order.txt.tsr': answerTimeStampRequest(requestFor(order), unit, tsa.tsa.cluster.now),
+    });
+    await button.click();
+    await says('1 No evidence');
+    t.regex(
+      await page.locator('#remarks').innerText(),
+      /root certificate that you trust, under “More options”/,
+    );
+  },
+);

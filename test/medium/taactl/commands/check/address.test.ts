@@ -41,7 +41,8 @@ withNginx('nginx serves a published folder as it is, and answers a repeated chec
   const site = await publishedSite(t, { records: true });
   const directory = directoryFor(t);
   const [port] = await freePorts(1);
-  const server = `server { listen 127.0.0.1:${port}; access_log access.log short; root ${site.root}; }`;
+  const [header = ''] = /add_header [^`]+/.exec(readFileSync('docs/guides/audit/coverage.md', 'utf8')) ?? [];
+  const server = `server { listen 127.0.0.1:${port}; access_log access.log short; root ${site.root}; ${header} }`;
   const nginx = await startNginx(
     directory,
     `log_format short '$uri $status'; gzip on; gzip_types *; ${server}`,
@@ -55,6 +56,8 @@ withNginx('nginx serves a published folder as it is, and answers a repeated chec
   t.like(await site.check(address), { code: 6, answer: 'inDoubt', failed: [] });
   const log = readFileSync(join(directory, 'access.log'), 'utf8').split('\n');
   t.deepEqual(log.slice(4, 6), ['/evidence/evidence.index 304', '/evidence/tsa1.evidence 304']);
+  const { headers } = await fetch(`${address}tsa1.evidence`, { method: 'HEAD' });
+  t.is(headers.get('cache-control'), 'no-cache', "the guide's line sets the header");
 
   t.like(await site.check(`${address}mistyped/`), {
     code: 6,

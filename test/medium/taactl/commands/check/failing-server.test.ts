@@ -44,7 +44,7 @@ const faults: Record<string, readonly [Fault, RegExp]> = {
   ],
   redirects: [
     (response) => response.writeHead(302, { location: '/evidence/elsewhere' }).end(),
-    /redirects.*leads to \/evidence\/elsewhere/,
+    /names another address.*leads to \/evidence\/elsewhere/,
   ],
 };
 
