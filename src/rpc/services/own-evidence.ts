@@ -29,7 +29,7 @@ const evidenceTypes: readonly string[] = [
   'credential',
 ];
 
-/** Released programs do not expect these, and lists are large, so they come only when they are asked for. */
+/** These are no part of a bracket, and lists are large, so they come only when they are asked for. */
 const typesOnRequest: readonly string[] = ['tokenList', 'registration'];
 
 const isOwnType = (type: string): boolean => typesOnRequest.includes(type) || evidenceTypes.includes(type);

@@ -23,7 +23,7 @@ export class DeviceReports {
   readonly #ports: Pick<ClientPorts, 'random' | 'sign'>;
   readonly #link: Pick<NodeLink, 'send'>;
   readonly #effects: Effects;
-  /** `link` is the session that sent it. The node of another one may be of a release that ends the session at a report. */
+  /** `link` is the session that sent it. The node of another one may not take reports yet, and would end the session at one. */
   #recorded: (DeviceStateMessage & { readonly link: number }) | null = null;
   /** Null until the program has stated its units: the report of an earlier run stands. */
   #units: { readonly certificates: Units; readonly signerProblem: SignerProblem | null } | null = null;
@@ -125,7 +125,7 @@ export class DeviceReports {
     if (fault !== undefined)
       send({ report: 'tokenFault', ...(takesWrongTokens ? fault : cutToAnHourAhead(fault)) });
     if (takesWrongTokens && wrong !== null && wrong.at > (lastWrongTokens ?? 0n))
-      // `audit verify` of release 0.5 would take the further field for a forgery.
+      // The field `clock` needs a later state machine version than the report itself.
       send({ report: 'wrongTokens', ...wrong, ...(!takesWrongClock && { clock: undefined }) });
   }
 

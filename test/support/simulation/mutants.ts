@@ -342,7 +342,7 @@ export const mutants: readonly Mutant[] = [
   }),
   nodes('O5', 'a node takes a leader without time for one that has time', {
     file: 'src/node/core/cluster-time/cluster-time.js',
-    find: 'return gossip.stamps ?? gossip.certain;',
+    find: 'return gossip.stamps;',
     replace: 'return true;',
   }),
 ];

@@ -35,7 +35,7 @@ export interface ClockGossipMessage {
   readonly latest: TaiNs;
   readonly state: ClockState;
   /** See `ClusterTime.stamps`. Every node says it, so that it is known as soon as that node is elected. */
-  readonly stamps?: boolean;
+  readonly stamps: boolean;
 }
 
 export interface ReceivedGossip {
@@ -43,8 +43,7 @@ export interface ReceivedGossip {
   readonly latest: TaiNs;
   /** Whether the sender's clock serves time. */
   readonly certain: boolean;
-  /** If it is absent, `certain` counts. */
-  readonly stamps?: boolean;
+  readonly stamps: boolean;
 }
 
 export function encodeClockGossip({ earliest, latest, state, stamps }: ClockGossipMessage): Uint8Array {
@@ -61,11 +60,9 @@ export function decodeClockGossip(bytes: Uint8Array): ReceivedGossip | null {
     const certain = value.get('certain');
     const stamps = value.get('stamps');
     if (value.get('v') !== 1) return null;
-    if (typeof certain !== 'boolean') return null;
-    if (stamps !== undefined && typeof stamps !== 'boolean') return null;
+    if (typeof certain !== 'boolean' || typeof stamps !== 'boolean') return null;
     if (!isInteger(earliest) || !isInteger(latest)) return null;
-    const reading = { earliest: taiNs(BigInt(earliest)), latest: taiNs(BigInt(latest)), certain };
-    return stamps === undefined ? reading : { ...reading, stamps };
+    return { earliest: taiNs(BigInt(earliest)), latest: taiNs(BigInt(latest)), certain, stamps };
   } catch {
     return null;
   }
@@ -104,7 +101,7 @@ export class ClusterTime {
   peerStamps(peer: string, mono: MonoNs): boolean | null {
     const gossip = this.#peers.get(peer);
     if (gossip === undefined || mono - gossip.heard > PEER_READING_LIFETIME) return null;
-    return gossip.stamps ?? gossip.certain;
+    return gossip.stamps;
   }
 
   /** The peers that recently reported that their clocks serve time. */

@@ -79,19 +79,11 @@ export class ProgressMonitor {
     );
   }
 
-  /** About disks. The leader speaks for members whose programs do not check their own. */
   get warnings(): readonly NodeWarning[] {
-    return [
-      ...this.#alarms.DISK_SLOW.warnings,
-      ...this.#stalledPeers
-        .filter((peer) => this.#options.links.contributionOf(peer) === null)
-        .map((peer) => ({
-          message: `${peer} answers, but has made no entry durable for ${STALL_SECONDS} s; check its disk, and the link to it`,
-        })),
-    ];
+    return this.#alarms.DISK_SLOW.warnings;
   }
 
-  /** Null for a member that does not say. */
+  /** Null for a member that has not reported lately. */
   contributionOf(member: string): Contribution | null {
     const { core, links } = this.#options;
     if (member === core.options.node) return this.#ownContribution();

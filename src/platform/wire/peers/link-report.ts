@@ -22,13 +22,13 @@ export type ClockObstacle = (typeof clockObstacles)[number];
 
 export interface LinkReport {
   readonly receptions: ReadonlyMap<string, Reception>;
-  /** Of the sender; null if its program does not say. */
+  /** Of the sender; null for a level that only a later release knows. */
   readonly contribution: Contribution | null;
-  /** Of the sender; absent if there is none, or its program does not say. */
+  /** Of the sender; absent if there is none. */
   readonly obstacle?: ClockObstacle;
-  /** Of the sender's sessions; null if it has none, or its program does not say. */
+  /** Of the sender's sessions; null if it has none. */
   readonly reach: ReachTally | null;
-  /** Of the sender's sessions; absent if none is closed, or its program does not say. */
+  /** Of the sender's sessions; absent if none is closed, and from a node of 0.17.0. */
   readonly closures?: Closures;
 }
 
@@ -49,7 +49,7 @@ export function encodeLinkReport(report: LinkReport): Uint8Array {
     for (const [node, { reached, failed }] of reach.nodes)
       lines.push(`reach: ${node} ${reached} ${failed}\n`);
   }
-  // These lines come last, because a node of an earlier release reads only the first 4,000 bytes.
+  // These lines come last, because a node of 0.17.0 reads only the first 4,000 bytes.
   for (const [code, closed] of Map.groupBy(closures, ([, code]) => code))
     lines.push(`closed: ${code} ${closed.map(([device]) => device).join(' ')}\n`);
   return Buffer.from(lines.join(''), 'latin1');

@@ -66,7 +66,7 @@ test('messages of consensus: each kind reads back', (t) => {
 });
 
 test('a clock word reads back', (t) => {
-  t.deepEqual(decodeClockGossip(file('clock/word.cbor')), clockWord);
+  t.deepEqual(decodeClockGossip(file('clock/gossip.cbor')), clockWord);
 });
 
 test('a TSA signs its readings and its stop; the node takes these readings and no others', (t) => {

@@ -39,7 +39,12 @@ export const instantLine = (tai: TaiNs): string => {
   return [tai, offset, ...labels, posixSeconds(tai, offset)].join(' ');
 };
 
-export const clockWord = { earliest: taiNs(INSERTED - 7n), latest: taiNs(INSERTED + 5n), certain: true };
+export const clockWord = {
+  earliest: taiNs(INSERTED - 7n),
+  latest: taiNs(INSERTED + 5n),
+  certain: true,
+  stamps: true,
+};
 
 export const readings = {
   cluster: 'taa.example.jp',
@@ -88,7 +93,7 @@ export async function golden(): Promise<ReadonlyMap<string, Uint8Array>> {
   return new Map([
     ['instants.txt', ascii(instants.map((tai) => `${instantLine(tai)}\n`).join(''))],
     ['raft-messages.txt', ascii(raft.join(''))],
-    ['clock/word.cbor', encodeClockGossip({ ...clockWord, state: 'synchronised' })],
+    ['clock/gossip.cbor', encodeClockGossip({ ...clockWord, state: 'synchronised' })],
     ['tsa/readings.cbor', readingsStatement(readings)],
     ['tsa/stopped.cbor', stopStatement(readings.cluster, stop.order, INSERTED)],
     ['tsa/STOP', await stopFile()],

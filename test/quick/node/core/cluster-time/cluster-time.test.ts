@@ -31,7 +31,11 @@ class Leader {
   /** n2 says what time it is. */
   hears(tai: bigint, certain = true): void {
     const now = taiNs((NOON + tai) * NS_PER_S);
-    this.#time.heard('n2', { earliest: now, latest: now, certain }, monoNs(this.mono * NS_PER_S));
+    this.#time.heard(
+      'n2',
+      { earliest: now, latest: now, certain, stamps: certain },
+      monoNs(this.mono * NS_PER_S),
+    );
   }
 
   hasTime(): boolean {
@@ -134,15 +138,15 @@ test('a leader has time exactly when it would stamp, also while cluster time is 
   t.false(leader.hasTime());
 });
 
-test('a follower believes what its leader says about stamping for five seconds, or else whether its clock serves', (t) => {
+test('a follower believes what its leader says about stamping for five seconds', (t) => {
   const time = new ClusterTime(
     () => ({}) as ClockReading,
     () => false,
   );
   const second = (count: bigint) => monoNs(count * NS_PER_S);
-  const says = (state: ClockState, stamps?: boolean): boolean | null => {
+  const says = (state: ClockState, stamps: boolean): boolean | null => {
     const now = taiNs(NOON * NS_PER_S);
-    const message = { earliest: now, latest: now, state, ...(stamps !== undefined && { stamps }) };
+    const message = { earliest: now, latest: now, state, stamps };
     const heard = decodeClockGossip(encodeClockGossip(message));
     if (heard === null) throw new Error('the gossip cannot be decoded');
     time.heard('n2', heard, second(0n));
@@ -150,6 +154,5 @@ test('a follower believes what its leader says about stamping for five seconds, 
   };
   t.is(time.peerStamps('n2', second(0n)), null);
   t.deepEqual([says('synchronised', false), says('synchronised', true)], [false, true]);
-  t.deepEqual([says('disrupted'), says('holdover')], [false, true]);
   t.is(time.peerStamps('n2', second(6n)), null);
 });

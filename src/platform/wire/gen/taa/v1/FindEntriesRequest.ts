@@ -71,7 +71,7 @@ export interface FindEntriesRequest {
   'tokens'?: (_taa_v1_TokenSearch)[];
   /**
    * Without `with_proofs` and `tokens`: also prove the entries that lie in the tree of this size. An entry may come without its path,
-   * because the node does not have that tree yet, or does not know the field. Unit: leaves; 0: no proofs.
+   * because the node does not have that tree yet. Unit: leaves; 0: no proofs.
    */
   'proofSize'?: (number | string | Long);
 }
@@ -144,7 +144,7 @@ export interface FindEntriesRequest__Output {
   'tokens': (_taa_v1_TokenSearch__Output)[];
   /**
    * Without `with_proofs` and `tokens`: also prove the entries that lie in the tree of this size. An entry may come without its path,
-   * because the node does not have that tree yet, or does not know the field. Unit: leaves; 0: no proofs.
+   * because the node does not have that tree yet. Unit: leaves; 0: no proofs.
    */
   'proofSize': (string);
 }

@@ -18,12 +18,12 @@ export interface FindEntriesResponse {
    */
   'size'?: (number | string | Long);
   /**
-   * One more than the index of the leaf that `from_tai_ns` led to; 0 if it was not given, or the node does not know the field.
+   * One more than the index of the leaf that `from_tai_ns` led to; 0 if it was not given.
    */
   'timeIndexPlusOne'?: (number | string | Long);
   /**
-   * One for each of the first `tokens`, in their order. Nothing is known of the remaining tokens: the answer was full, the rate limit was
-   * reached, or the node does not know the field.
+   * One for each of the first `tokens`, in their order. Nothing is known of the remaining tokens: the answer was full, or the rate limit
+   * was reached.
    */
   'tokenMatches'?: (_taa_v1_TokenMatch)[];
 }
@@ -42,12 +42,12 @@ export interface FindEntriesResponse__Output {
    */
   'size': (string);
   /**
-   * One more than the index of the leaf that `from_tai_ns` led to; 0 if it was not given, or the node does not know the field.
+   * One more than the index of the leaf that `from_tai_ns` led to; 0 if it was not given.
    */
   'timeIndexPlusOne': (string);
   /**
-   * One for each of the first `tokens`, in their order. Nothing is known of the remaining tokens: the answer was full, the rate limit was
-   * reached, or the node does not know the field.
+   * One for each of the first `tokens`, in their order. Nothing is known of the remaining tokens: the answer was full, or the rate limit
+   * was reached.
    */
   'tokenMatches': (_taa_v1_TokenMatch__Output)[];
 }

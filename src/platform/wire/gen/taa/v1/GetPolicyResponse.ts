@@ -59,7 +59,7 @@ export interface GetPolicyResponse {
    */
   'drillDays'?: (_taa_v1_DrillPeriod)[];
   /**
-   * The most tokens that one audit by token requests; 0 from a node that knows no such audits.
+   * The most tokens that one audit by token requests.
    */
   'maxTokens'?: (number);
   /**
@@ -71,7 +71,7 @@ export interface GetPolicyResponse {
    */
   'anchors'?: (string)[];
   /**
-   * The age at which a TLS or NTP key is due for replacement; 0 from a node that knows no such age. Unit: ns.
+   * The age at which a TLS or NTP key is due for replacement. Unit: ns.
    */
   'keyLifeNs'?: (number | string | Long);
 }
@@ -130,7 +130,7 @@ export interface GetPolicyResponse__Output {
    */
   'drillDays': (_taa_v1_DrillPeriod__Output)[];
   /**
-   * The most tokens that one audit by token requests; 0 from a node that knows no such audits.
+   * The most tokens that one audit by token requests.
    */
   'maxTokens': (number);
   /**
@@ -142,7 +142,7 @@ export interface GetPolicyResponse__Output {
    */
   'anchors': (string)[];
   /**
-   * The age at which a TLS or NTP key is due for replacement; 0 from a node that knows no such age. Unit: ns.
+   * The age at which a TLS or NTP key is due for replacement. Unit: ns.
    */
   'keyLifeNs': (string);
 }

@@ -12,7 +12,7 @@ export interface ListReportsResponse {
    */
   'subscriber'?: (string);
   /**
-   * The day of the month (UTC) on which the report on the previous month is made; 0 from a release that does not say it.
+   * The day of the month (UTC) on which the report on the previous month is made.
    */
   'reportDay'?: (number);
 }
@@ -27,7 +27,7 @@ export interface ListReportsResponse__Output {
    */
   'subscriber': (string);
   /**
-   * The day of the month (UTC) on which the report on the previous month is made; 0 from a release that does not say it.
+   * The day of the month (UTC) on which the report on the previous month is made.
    */
   'reportDay': (number);
 }
