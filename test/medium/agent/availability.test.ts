@@ -1,4 +1,4 @@
-/** What a load balancer learns about the TSA behind a gate, on simulated time. */
+/** Tests how the agent detects that the TSA behind its gate is down or back, which it reports to load balancers. Time is simulated. */
 
 import test from 'ava';
 import { ProbeSchedule } from '#agent/core/probe-schedule.js';

@@ -1,4 +1,4 @@
-/** The whole agent while the certificate of its gate, or that for SignServer, ends and is replaced. */
+/** Tests the whole agent while the TLS certificate of its gate, or its client certificate for SignServer, expires and is replaced. */
 
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** An agent beside a chronyd that may slew too fast: its gate, its log, and what `taa-agent check` says before and after the start. */
+/** Tests an agent whose chronyd is allowed to slew the clock too fast: the gate, the log, and `taa-agent check` before and after the start. */
 
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What the agent's program says of a configuration that is valid, but probably not what its writer meant. */
+/** Tests the warnings of `taa-agent` about a configuration that is valid, but probably not what its writer meant. */
 
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What the nodes and the gate's clients see when an agent ends, and what `taa-agent check` says of an agent that could not start. */
+/** Tests that an agent says goodbye to its node only when it is stopped on purpose, and that `taa-agent check` notices a status port in use. */
 
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The codes with which the agent reports wrong files and failures around it. People search their logs for these codes. */
+/** Tests the codes with which the agent reports wrong files and failures of its environment. People search their logs for these codes. */
 
 import { generateKeyPairSync } from 'node:crypto';
 import { createSocket } from 'node:dgram';

@@ -1,4 +1,4 @@
-/** What the agent tells load balancers and people about faults that leave its interlock open. */
+/** Tests how the agent reports faults that leave its interlock open, such as an exhausted quota, to load balancers and operators. */
 
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';

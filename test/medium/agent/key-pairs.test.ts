@@ -1,4 +1,4 @@
-/** The agent's process while the file of a certificate lies on a mount that hangs. */
+/** Tests that the agent's process keeps working, and can be stopped, while the files of its TLS keys lie on a mount that hangs. */
 
 import { join } from 'node:path';
 import test from 'ava';

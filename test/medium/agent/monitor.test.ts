@@ -1,4 +1,4 @@
-/** What the agent reports about wrong clocks and tokens, and what it states about itself. Times are seconds after noon. */
+/** Tests the agent's reports to the TAA about a wrong clock and about withheld tokens. Times are seconds after noon. */
 
 import test from 'ava';
 import { SimulatedAgent } from '../../support/agent/simulated-agent.js';

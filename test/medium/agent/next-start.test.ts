@@ -1,4 +1,4 @@
-/** Before a restart, the check says whether the gate would withhold what the running agent has seen the TSA sign. */
+/** Tests that `taa-agent check --next-start` warns if, after a restart, the gate would withhold the tokens that the TSA signs today. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

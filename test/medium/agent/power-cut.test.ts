@@ -1,4 +1,4 @@
-/** What the agent has reported as stored survives a power cut. */
+/** Tests that the files which the agent has reported as stored survive a power cut. */
 
 import { join } from 'node:path';
 import test from 'ava';

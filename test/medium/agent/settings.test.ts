@@ -1,4 +1,4 @@
-/** Each key of the agent's file is read, and reaches the part that uses it. */
+/** Tests that each key of the agent's configuration file is read, and reaches the component that uses that key. */
 
 import { createPrivateKey } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** However the agent ends, it waits until a slow TSA has stopped, and has the clock audited meanwhile. */
+/** Tests that the agent, however it ends, first waits until a slow TSA has stopped, and that the audits of the clock continue meanwhile. */
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

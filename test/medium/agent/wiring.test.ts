@@ -1,4 +1,4 @@
-/** What one part of a running agent finds out reaches the others: its threads, its outputs, its files and the nodes. */
+/** Tests that a running agent passes events, such as a stop order, between its threads, its outputs, its files and the nodes. */
 
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

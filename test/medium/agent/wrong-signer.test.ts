@@ -1,4 +1,4 @@
-/** How the agent probes while its own probes have made the host unhealthy for their signer, on simulated time. */
+/** Tests how often the agent probes its TSA after a probe returned a token with a wrong signing key, which makes the host unhealthy. Time is simulated. */
 
 import test from 'ava';
 import { createValidUnit, SimulatedAgent } from '../../support/agent/simulated-agent.js';

@@ -1,4 +1,4 @@
-/** Whatever a node fetches for its ledger is checked against its tree, no matter who sent it. */
+/** Tests that the Merkle tiles, records and detached bodies which a node fetches for its ledger are verified by their hashes, whoever sent them. */
 
 import test from 'ava';
 import { checkBody, checkBundle, checkTile } from '#audit/fill.js';

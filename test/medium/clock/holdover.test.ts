@@ -1,4 +1,4 @@
-/** How long a site with the supplied policy serves with and without NICT, at the ends of the ranges that the README states. */
+/** Tests how long a site with the supplied policy serves time, with NICT and in holdover, at both ends of the ranges that the README states. */
 
 import test from 'ava';
 import { HOUR, MINUTE } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * The clock of the host: chronyd's command protocol, what it says as a statement about time, its role by what it follows,
- * and the check of its configuration. Against a real chronyd where there is one.
+ * Tests the host's chronyd as a time source: its command protocol, the conversion of its answers into samples, its role (reference or monitor,
+ * depending on its servers), and the check of its configuration. The tests use a real chronyd if one is installed.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Servers that smear a leap second only after it: nothing marks them but the second by which they are off. */
+/** Tests the detection of NTP servers that begin to smear a leap second only after the leap. Their only symptom is an offset of one second. */
 
 import test from 'ava';
 import { builtinLeapTable, withLeap } from '#base/time/leap-table.js';

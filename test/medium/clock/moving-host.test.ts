@@ -1,6 +1,6 @@
 /**
- * The host's chronyd as the reference, and a host that moves: it slews the oscillator beyond the bound that is assumed of it,
- * it jumps, it sets its wall clock. What chronyd says of true time stays true all the while.
+ * Tests a node whose reference is the host's chronyd, while the host slews its oscillator faster than assumed, the oscillator jumps, or the
+ * wall clock is set. Throughout, chronyd reports the true time correctly.
  */
 
 import test from 'ava';

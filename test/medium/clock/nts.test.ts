@@ -1,6 +1,6 @@
 /**
- * NTS for monitors (RFC 8915): records and fields, the AEAD against a second implementation, the cookie jar, and a real
- * chronyd that serves it.
+ * Tests Network Time Security (NTS, RFC 8915) for monitors: its records and fields, the AEAD cipher against a second implementation, the store
+ * of cookies, and exchanges with a real chronyd.
  */
 import { createCipheriv } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** One server of several is wrong, and no peer vouches for the oscillator: the clock is disrupted once, and goes on with the others. */
+/** Tests that, if one of several NTP servers is wrong and no peer confirms the oscillator, the clock is disrupted once and then uses the other servers. */
 
 import test from 'ava';
 import type { TransitionEvent } from '#clock/core/events.js';

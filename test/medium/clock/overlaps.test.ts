@@ -1,4 +1,4 @@
-/** A sample of `npm run clock-worlds -- --overlaps all`, and the limits of its oracle. */
+/** Runs a sample of the clock simulations in which faults overlap (`npm run clock-worlds -- --overlaps all`), and tests which errors they excuse. */
 
 import test from 'ava';
 import { HOUR, MINUTE, NS_PER_MS } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** What readers see: shared memory, a stalled or dead worker, and the memory file. */
+/** Tests how other threads read the clock's state from shared memory, also if the clock's worker stalls or dies, and the file that stores the state. */
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A worker that stands still is seen within a second of its last sign of life, and lowers what readers see. */
+/** Tests that a stall of the clock's worker thread is detected within a second, and degrades the clock state that other threads read. */
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';

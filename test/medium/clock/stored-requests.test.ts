@@ -1,4 +1,4 @@
-/** A request to a public server is on disk before it leaves, so that a crash loop cannot ask for free. */
+/** Tests that a request to a public NTP server is counted on disk before it is sent, so that a crash loop cannot exceed the rate limit. */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** The short form of test/slow/clock/truth.test.ts. */
+/** Tests that the true time stays within the clock's error bound in a worst-case simulation. test/slow/clock/truth.test.ts is the long form. */
 
 import test from 'ava';
 import { edgeWorld, nothingYet } from '../../support/clock/edge-worlds.js';

@@ -1,4 +1,4 @@
-/** What the thread of a real clock must do again and again, and what it must give back at its end. */
+/** Tests that the worker thread of a real clock notices each change of the kernel's clock source. */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

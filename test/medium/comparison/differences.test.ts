@@ -1,4 +1,7 @@
-/** The comparison with a release notices each kind of change. Here the "release" is the working tree, with one function replaced. */
+/**
+ * Tests that `npm run compare`, which compares the code with a release, notices each kind of change. Here the "release" is the working tree,
+ * with one function replaced.
+ */
 
 import test from 'ava';
 import { compareAnswers } from '../../support/comparison/answers.js';

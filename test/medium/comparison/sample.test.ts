@@ -1,4 +1,4 @@
-/** The sample of `npm run compare` can notice a change only in what it meets. */
+/** Tests that the inputs of `npm run compare` cover every rule and kind of event, because the comparison notices changes only in cases that it runs. */
 
 import test from 'ava';
 import { fetchOwnFiles, judge } from '../../support/comparison/answers.js';

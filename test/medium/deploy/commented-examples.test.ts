@@ -1,4 +1,4 @@
-/** A commented example in a supplied file works when its reader removes the `#`, alone and beside any other. */
+/** Tests that each commented-out example in a supplied configuration file works once the `#` is removed, alone and together with any other example. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

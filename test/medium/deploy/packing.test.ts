@@ -1,4 +1,4 @@
-/** What the scripts that pack do before they pack: read their arguments, and prepare the packages that they bundle. */
+/** Tests how the packaging scripts check their arguments, and prepare the npm packages that they bundle. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The pages run in holders' browsers, so the build refuses what only our Node has. */
+/** Tests that the build refuses JavaScript features in the web pages that Node has but users' browsers may lack. */
 
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,4 +1,4 @@
-/** What surrounds the compilation of RocksDB. A script stands for npm and the compiler; the part `rocksdb` of .ci/nightly runs the real ones. */
+/** Tests the steps around the compilation of RocksDB. A stub replaces npm and the compiler; the part `rocksdb` of .ci/nightly runs the real ones. */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

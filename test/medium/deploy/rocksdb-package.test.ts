@@ -1,4 +1,4 @@
-/** The change that the build makes to npm's binary of RocksDB. */
+/** Tests the one-byte patch that the build applies to the prebuilt RocksDB binary from npm. */
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

@@ -1,4 +1,7 @@
-/** A signature line belongs to a node only by both its name and its key. Others may add lines to a note, and must not spoil it. */
+/**
+ * Tests that a signature line of a checkpoint counts for a node only if both name and key match. Lines that others add must not invalidate the
+ * checkpoint.
+ */
 
 import test from 'ava';
 import { nodeVerifier, sha256 } from '#base/crypto.js';

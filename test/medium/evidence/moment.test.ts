@@ -1,4 +1,4 @@
-/** What a court asks about one moment, answered from files alone: was the clock vouched for, and was the TSA allowed to issue? */
+/** Tests the two questions that a court asks about a moment, from files alone: did audits vouch for the clock, and was the TSA allowed to issue? */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

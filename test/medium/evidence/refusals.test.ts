@@ -1,4 +1,4 @@
-/** Small formats of the evidence, each with inputs that differ from a sound one in one place. */
+/** Tests that the parsers of the small evidence formats refuse inputs that differ from a valid input in one place. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** A sender who chooses among genuine records gets no No for a good token and changes no Yes, whichever program reads the files. */
+/** Tests that a sender who passes on only selected genuine records can neither cause a No for a good token nor change a Yes, in any verifier. */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The tokens in a measurement must vouch for its samples, because a stolen node can state anything else. */
+/** Tests that the tokens in an audit by token must prove the audit's samples, because a node with stolen keys could forge every other field. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** `--check` of a history from elsewhere: one with a misspelt outcome had `violations 0`. */
+/** Tests that the linearizability checker (`--check`) refuses a malformed history file, such as one with a misspelt outcome, instead of passing it. */
 
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** How the laboratory repeats its calls, and how tests wait for a cluster. */
+/** Tests how the laboratory retries its calls to nodes, and the helper with which tests wait for a cluster. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Takes each client of the clock through a silent server and a changed address, on real sockets. In each cell, answers must arrive again
- * without a person, and no socket may be left.
+ * Tests each network client of a node's clock against a silent server and a changed address, on real sockets. In each case, answers must
+ * arrive again without an operator's help, and no socket may leak.
  */
 
 import { freePorts } from '#lab/ports.js';

@@ -1,4 +1,4 @@
-/** What the shared dial does beyond the situations of ./hosts.test.ts. */
+/** Tests the shared code that opens outgoing connections, in the cases that ./hosts.test.ts does not cover. */
 
 import { promises as dns } from 'node:dns';
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
- * Takes each kind of outgoing TLS connection to a server whose certificate comes from a foreign CA, while NODE_TLS_REJECT_UNAUTHORIZED is 0.
- * Each kind first reaches a server of the right CA, so that a refusal cannot have another cause.
+ * Tests that each kind of outgoing TLS connection refuses a certificate from a foreign CA, even while NODE_TLS_REJECT_UNAUTHORIZED is 0. Each
+ * kind first reaches a server of the right CA, so that a refusal cannot have another cause.
  */
 
 import { once } from 'node:events';

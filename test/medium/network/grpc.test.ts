@@ -1,6 +1,6 @@
 /**
- * Takes every kind of gRPC client through every fault of the network, on real sockets and with the default timers. In each cell the job
- * must get done without a person, and neither end may keep a socket. The cells mostly wait, so they all run at the same time.
+ * Tests every kind of gRPC client under every network fault, on real sockets and with the default timers. In each combination the call must
+ * succeed without an operator's help, and neither end may leak a socket. The cases mostly wait, so they all run at the same time.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';

@@ -1,6 +1,6 @@
 /**
- * Takes each listener and each client through the names that ordinary hosts have, with the system's own resolver and the kernel's own
- * sockets. Each situation is a process in private network and mount namespaces, from which no packet can leave.
+ * Tests each listener and each client with the host names that ordinary machines have, using the system's resolver and real sockets. Each case
+ * runs in a process with private network and mount namespaces, from which no packet can leave.
  */
 
 import { execFile, spawnSync } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * Takes each client of HTTP and SMTP through a silent server and a changed address, on real sockets. The old connections stay silent for
- * ever. In each cell the attempt must end, the next one must use a new connection, and no socket may be left.
+ * Tests each HTTP and SMTP client against a silent server and a changed address, on real sockets. The old connections stay silent for ever. In
+ * each case the attempt must end, the next attempt must use a new connection, and no socket may leak.
  */
 
 import assert from 'node:assert/strict';

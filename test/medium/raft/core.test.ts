@@ -1,6 +1,6 @@
 /**
- * Stories in the language of ../../support/raft/script.ts that are not worth reading
- * line by line: what counts is a number, or that nothing changed.
+ * Tests the Raft core with scenarios in the script language of ../../support/raft/script.ts. These scenarios check only a count, or that
+ * nothing changed, so their output is not compared line by line.
  */
 
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The driver on virtual time, without random faults: each test is one story. */
+/** Tests the Raft driver, which connects the pure core to storage, network and timers. Each test is one scenario on virtual time, without random faults. */
 
 import test from 'ava';
 import { encodeMessage, clusterTag, type Sender } from '#raft/codec.js';

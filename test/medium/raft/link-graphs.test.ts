@@ -1,8 +1,8 @@
 /**
- * Partial connectivity (pitfalls E12, E13): which links work is drawn as a graph. Raft with pre-vote, stickiness and
- * check-quorum must find a leader, and keep it, in every graph that has a node linked to a majority and whose log is
- * as new as theirs. (The limit, "constrained election": when the only well-linked node lacks an entry that a
- * neighbour has, Raft waits for a link to come back. Logs are equal here when the links are cut.)
+ * Tests Raft under partial connectivity (pitfalls E12, E13), where a graph says which links work. With pre-vote, leader stickiness and
+ * check-quorum, Raft must elect and keep a leader in every graph in which some node is linked to a majority and has a log as new as that
+ * majority's. If the only well-linked node lacks an entry that a neighbour has, Raft waits for a link to come back ("constrained election").
+ * To avoid that limit, all logs are equal here when the links are cut.
  */
 
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Memberships: their bytes, the rules between them, and the memberships of a log against a naive model. */
+/** Tests Raft memberships: their encoding, the allowed changes from one to the next, and the membership in effect in a log against a naive model. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,7 @@
-/** A lost site is replaced sooner, and a busy leader is not: the timers of `timing: wan`, with the hints of the clocks' datagrams. */
+/**
+ * Tests that the leader at a lost site is replaced quickly, while a merely busy leader stays. The tests use the timers of `timing: wan`, and
+ * the hints that Raft gets when a peer's clock stops answering datagrams.
+ */
 
 import test from 'ava';
 import { voter } from '../../support/raft/members.js';

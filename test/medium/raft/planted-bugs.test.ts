@@ -1,4 +1,4 @@
-/** Each bug of `storyMutants` changes what happens in its story. */
+/** Tests that each Raft bug which `storyMutants` plants changes the outcome of the scripted scenario that should catch that bug. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

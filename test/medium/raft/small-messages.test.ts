@@ -1,4 +1,4 @@
-/** Links that pass only small messages: heartbeats arrive, and entries do not. */
+/** Tests Raft over links that pass only small messages, so that heartbeats arrive and log entries do not. */
 
 import test from 'ava';
 import { voter } from '../../support/raft/members.js';

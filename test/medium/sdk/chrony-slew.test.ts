@@ -1,4 +1,4 @@
-/** A client gives no permission while the host's chrony.conf allows a faster slew than its time bound covers. */
+/** Tests that the SDK does not permit issuing while the host's chrony.conf allows a faster slew than the SDK's error bound assumes. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What a node says beside the audits reaches the parts of a client, and what a program reports reaches the node. */
+/** Tests that a node's announcements reach the components of an SDK client, and that the reports of the TSA's program reach the node. */
 
 import test from 'ava';
 import { encode } from '#base/cbor.js';

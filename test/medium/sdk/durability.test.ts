@@ -1,4 +1,7 @@
-/** A whole client on a slow disk: what it tells its program or its node survives a power cut at that moment, and `close` waits for slow partners. */
+/**
+ * Tests a whole SDK client on a slow disk: whatever the client has reported to its program or its node survives a power cut at that moment,
+ * and `close` waits for a slow disk or node.
+ */
 
 import { cpSync, existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The TSA's two steps of joining, with the operator's step between them made by hand. */
+/** Tests a TSA's two steps of enrolment: making the request, and accepting the enrolment file. The test performs the operator's step between them. */
 
 import { generateKeyPairSync } from 'node:crypto';
 import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';

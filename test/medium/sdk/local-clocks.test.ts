@@ -1,4 +1,4 @@
-/** What a TSA's process reads of its machine's clocks. */
+/** Tests how the SDK reads the clocks of the TSA's machine, also in a process that has no free file descriptor. */
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What a first program in JavaScript expects of a Node library. */
+/** Tests that the SDK follows the conventions of a Node library, such as working with `Date`, `once`, `JSON.stringify` and `asyncDispose`. */
 
 import { once, type EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';

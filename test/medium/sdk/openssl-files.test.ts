@@ -1,4 +1,4 @@
-/** The files that the SDK writes beside a receipt for whoever has OpenSSL and nothing of ours. */
+/** Tests the files that the SDK writes beside a receipt for people who verify with OpenSSL alone. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Which tokens a TSA lists when the log loses records, with real files and scripted nodes. */
+/** Tests which tokens a TSA lists as unrecorded when the audit log has lost records, with real files and scripted nodes. */
 
 import {
   appendFileSync,

@@ -1,4 +1,4 @@
-/** A program without types can hand a client anything. One malformed report or entry would hold up all that follow it. */
+/** Tests that the SDK refuses malformed arguments from untyped JavaScript, because one malformed report or token hash would block all later ones. */
 
 import test from 'ava';
 import { decode, type CborMap } from '#base/cbor.js';

@@ -1,4 +1,4 @@
-/** A device fetches the report of its subscriber over real TLS, and believes only what the receipt signs. */
+/** Tests that a device fetches its subscriber's monthly report over real TLS, and accepts only a report that the receipt proves. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

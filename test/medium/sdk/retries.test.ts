@@ -1,4 +1,4 @@
-/** The loops of the SDK's shell end, or slow down, against a partner that never gets better. */
+/** Tests that the SDK's retry loops end, or slow down, against a node that never recovers. */
 
 import { symlinkSync } from 'node:fs';
 import { mock } from 'node:test';

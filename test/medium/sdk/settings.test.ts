@@ -1,4 +1,4 @@
-/** Each option of `connect` reaches the part that uses it: a default client and a configured one differ where nodes or programs can see it. */
+/** Tests that each option of `connect` takes effect: nodes or programs can observe a difference between a default client and a configured one. */
 
 import { createPrivateKey } from 'node:crypto';
 import { readdirSync } from 'node:fs';

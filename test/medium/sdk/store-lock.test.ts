@@ -1,4 +1,4 @@
-/** The lock of a store, with programs that crash, freeze, and run in other containers. */
+/** Tests the lock on the SDK's store directory, with programs that crash, freeze, or run in other containers. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

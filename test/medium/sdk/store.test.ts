@@ -1,4 +1,4 @@
-/** What the SDK keeps on disk, and what it makes of what a crash or a disk left there. */
+/** Tests the files that the SDK keeps on disk, and how the SDK handles those files after a crash or disk damage. */
 
 import { readFileSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync, chmodSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The guarantees of the SDK as a program gets them: from `connect`, over TLS, with real receipts. Their rules have tests in ./core. */
+/** Tests the SDK's guarantees end to end: from `connect`, over TLS, with real receipts. The tests in ./core cover the underlying rules. */
 
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A few worlds of `npm run answers`. */
+/** Runs a few of the simulations of `npm run answers`, which compare the answers about tokens with the simulated truth. */
 import test from 'ava';
 import { checkWorld } from '../../support/answers/check.js';
 import { SLEWED_PAUSE, describeSeed, type Traits } from '../../support/answers/description.js';

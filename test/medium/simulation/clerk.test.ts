@@ -1,4 +1,4 @@
-/** Worlds in which people give orders about subscribers, interruptions and the register while everything else goes wrong. */
+/** Runs cluster simulations in which people give orders about subscribers, service interruptions and the register while faults are injected. */
 import test from 'ava';
 import { describeWithClerk } from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';

@@ -1,4 +1,4 @@
-/** Worlds in which all clocks, or only the leader's, serve no time while people give orders. */
+/** Runs cluster simulations in which people give orders while all clocks, or only the leader's clock, serve no time. */
 import test from 'ava';
 import { describeClockOutage } from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';

@@ -1,4 +1,4 @@
-/** Production's default policy in a whole world: the clocks ask each other, and their rounds confirm what was measured. */
+/** Simulates a whole cluster under the default production policy, in which rounds of clock comparisons among the nodes confirm each measurement. */
 
 import test from 'ava';
 import { describePlain } from '../../support/simulation/description.js';

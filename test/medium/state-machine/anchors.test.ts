@@ -1,4 +1,4 @@
-/** Outside time-stamps on checkpoints: what apply records and refuses, and what an auditor concludes from them. */
+/** Tests anchors (outside time-stamps on checkpoints): which ones the state machine records or refuses, and what an auditor concludes from them. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

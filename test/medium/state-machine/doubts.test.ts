@@ -1,4 +1,4 @@
-/** Doubts in the state machine: what causes them, who may change them, and when their root is recorded. */
+/** Tests doubts in the state machine: their causes, who may change them, and when the Merkle root of the doubts is recorded. */
 
 import test from 'ava';
 import type { Happened } from '#state-machine/commands/commands.js';

@@ -1,6 +1,6 @@
 /**
- * What apply refuses when a table of the state is full. Each test fills the table through apply, up to the last place. The limits are
- * written out, because all releases must agree on them and the code under test must not supply them.
+ * Tests the commands that the state machine refuses when one of its tables is full. Each test fills a table completely by applying commands.
+ * The limits are written out, because all releases must agree on them and the code under test must not supply them.
  */
 
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Version 11 accepts ML-DSA, and version 10 records what programs without ML-DSA record. */
+/** Tests that state machine version 11 accepts ML-DSA signatures, while version 10 records exactly what releases without ML-DSA record. */
 
 import test from 'ava';
 import { spkiOf } from '#platform/pki/signer.js';

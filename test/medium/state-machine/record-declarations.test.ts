@@ -1,4 +1,4 @@
-/** The declarations of the record types agree with what is written, and the compiler and the readers enforce them. */
+/** Tests that the declarations of the record types match the records that are written, and that the compiler and the record parsers enforce them. */
 
 import test from 'ava';
 import { ApplyContext } from '#state-machine/apply-context.js';

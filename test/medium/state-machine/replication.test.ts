@@ -1,6 +1,6 @@
 /**
- * What replication rests on: the same entries give the same records and the same state, from the beginning or from any
- * snapshot; and no payload whatever can throw, or change anything without being a command.
+ * Tests the determinism that replication needs: the same log entries give the same records and state, whether replayed from the beginning or
+ * from any snapshot. No payload can make the state machine throw, and only a valid command can change the state.
  */
 
 import test from 'ava';

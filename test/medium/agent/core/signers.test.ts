@@ -1,4 +1,4 @@
-/** The gate remembers only a few signers that need attention. */
+/** Tests that the gate keeps only a bounded list of the signing keys that it has seen in tokens and that need the operator's attention. */
 
 import test from 'ava';
 import { SignerCheck } from '#agent/core/signers.js';

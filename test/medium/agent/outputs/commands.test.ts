@@ -1,4 +1,4 @@
-/** A closing command that never succeeds is repeated for ever, but ever more slowly. */
+/** Tests that the agent retries a failing command that should stop the TSA, without end but with growing pauses. */
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { mock } from 'node:test';

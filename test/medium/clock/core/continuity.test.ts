@@ -1,4 +1,4 @@
-/** No clock follows a jump of its reference, and every outage ends with a comparison. */
+/** Tests that a node's clock does not follow a sudden jump of the reference, and compares its own time with the reference after every outage. */
 
 import test from 'ava';
 import type { Bound } from '#clock/core/bound.js';

@@ -1,4 +1,4 @@
-/** What the served time was corrected by within a day: counted once, without sign, slews and steps alike. */
+/** Tests the daily sum of the corrections to a clock's time. Each slew or step counts once, by its absolute value. */
 
 import test from 'ava';
 import { Corrections } from '#clock/core/corrections.js';

@@ -1,4 +1,4 @@
-/** The nodes of a cluster watch each other: who is believed, who stops, who waits for an operator. */
+/** Tests how the nodes compare their clocks with each other: which clock is believed, which stops serving time, and which waits for an operator. */
 import test from 'ava';
 import { freshMemory } from '#clock/core/memory.js';
 import { PeerMonitor, peerTuning } from '#clock/core/peers.js';

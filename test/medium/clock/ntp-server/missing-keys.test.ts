@@ -1,4 +1,4 @@
-/** A node that serves NTP notes the TSAs that take their time from other members, and have no key of its own. */
+/** Tests that a node which serves NTP reports the TSAs that take their time from other members, but have no NTP key for this node. */
 
 import test, { type ExecutionContext } from 'ava';
 import { DAY, durNs, taiNs } from '#base/time/types.js';

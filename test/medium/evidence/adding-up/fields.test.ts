@@ -1,4 +1,4 @@
-/** Every field of every kind of evidence, removed, doubled or replaced. The file is then set aside, or says nothing new. */
+/** Removes, doubles or replaces every field of every kind of evidence file. The verifier must ignore the changed file, or conclude nothing new from it. */
 
 import test from 'ava';
 import { decodeEvidenceFile, encodeEvidenceFile } from '#evidence/coverage/file.js';

@@ -1,6 +1,7 @@
 /**
- * A reader holds one document with a stamp of 10 April, and a sender adds every subset of copies, stamps and damaged files.
- * The judge is a table of dates, so only the pairing of files and the rule of periods are under test.
+ * Tests that a sender cannot mislead the holder of a document that was stamped on 10 April by adding any subset of copies, stamps and damaged
+ * files. A table of dates replaces the verifier, so only the pairing of documents with tokens and the choice of the evidence's period are
+ * under test.
  */
 
 import test from 'ava';

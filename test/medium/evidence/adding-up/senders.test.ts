@@ -1,4 +1,7 @@
-/** Single moves of a sender or a server, through `taactl check` and `Verifier`. ./subsets.test.ts and ./fields.test.ts try all of a kind. */
+/**
+ * Tests single attempts of a sender or a server to mislead `taactl check` and `Verifier` with chosen files. ./subsets.test.ts and
+ * ./fields.test.ts try all subsets of files and all changed fields.
+ */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Every subset of the genuine files that a sender can have, beside the reader's current evidence and alone. */
+/** Tests that no subset of genuine evidence files from a sender gives a wrong answer, whether or not the recipient also has current evidence. */
 
 import test from 'ava';
 import { kindOfEvidence } from '#evidence/file-kinds.js';

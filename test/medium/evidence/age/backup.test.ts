@@ -1,4 +1,4 @@
-/** A backup is a copy of the log of one day, so its answers age like those of an archive. */
+/** Tests that a Yes from a backup becomes overdue after seven days, like a Yes from an archive, because a backup shows the log as of one day. */
 
 import { join } from 'node:path';
 import test from 'ava';

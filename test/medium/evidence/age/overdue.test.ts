@@ -1,4 +1,4 @@
-/** Evidence ages alike in every form, and a sender who withholds the doubts or the later records gets exit code 6. */
+/** Tests that every form of evidence becomes overdue after the same time, and that files without the doubts or the later records give exit code 6. */
 
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The outside time-stamps in the answer about a moment, from the log to the terminal and to verify.html. */
+/** Tests how anchors (outside time-stamps on the log) appear in the answer about a moment, in the terminal and in verify.html. */
 
 import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';

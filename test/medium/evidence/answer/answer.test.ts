@@ -1,4 +1,4 @@
-/** The one answer about a moment or a certificate: when it is yes, and everything that keeps it from being yes. */
+/** Tests the answer about a moment or a certificate: the evidence that a Yes needs, and every condition that prevents a Yes. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The two decisions whose rules depend on the order of events: whether a clock was vouched for, and which evidence answers for a token. */
+/** Tests, as tables, the two decisions that depend on the order of events: whether audits vouch for a clock, and which evidence decides a token's answer. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** What a doubts file contributes to an answer, and how the reader is told. */
+/** Tests how a file with the doubts of a device affects an answer, and how the answer describes those doubts. */
 
 import test from 'ava';
 import { builtinLeapTable } from '#base/time/leap-table.js';

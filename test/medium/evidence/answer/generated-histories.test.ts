@@ -1,4 +1,4 @@
-/** What holds for the answer about a token in every generated history, whichever honest evidence is given. */
+/** Tests properties that the answer about a token must have in every randomly generated history of a cluster, whichever genuine evidence is given. */
 
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** An answer says what it rests on and what it leaves open, whether it comes from a bracket or from a coverage statement. */
+/** Tests that an answer names its basis and its open questions, whether the evidence is a bracket or a coverage statement. */
 
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** A yes that rests on sampling names the newest wrong clock that is known with its key. */
+/** Tests that a Yes which rests only on periodic checks of the clock mentions the latest known clock fault of a device with the token's key. */
 
 import test from 'ava';
 import { groundsJson } from '../../../../cmd/taactl/commands/cert/moment-text.js';

@@ -1,4 +1,4 @@
-/** A No that assumes that no release or pass followed needs a record from after the moment, or a search of the log. */
+/** Tests that a No which assumes that no release or passed audit followed needs a record from after the moment, or a search of the log. */
 
 import test from 'ava';
 import { summariseMoment } from '#evidence/answer/token-verdict.js';

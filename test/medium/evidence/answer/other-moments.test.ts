@@ -1,4 +1,4 @@
-/** A bracket that was fetched for another moment gives no wrong No, and takes no proven No away. */
+/** Tests that a bracket which was fetched for a different moment than the token's neither causes a wrong No nor hides a proven No. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** The two days for the record of a token do not run while the cluster certifies no device. */
+/** Tests that a token's two-day deadline for being recorded is paused while the cluster is in an outage and certifies no device. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

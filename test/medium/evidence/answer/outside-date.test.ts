@@ -1,4 +1,4 @@
-/** A holder demands that an outside service saw the token's record within two days. */
+/** Tests the optional demand of a document's holder that an anchor (an outside time-stamp) dates the token's record within two days. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

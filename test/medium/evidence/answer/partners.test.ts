@@ -1,6 +1,6 @@
 /**
- * When the partner of a host is ruled out as the maker of a token. Times are seconds from the token's `genTime`. Its moment is from −2 s to
- * +3 s, and a lease lasts 180 s.
+ * Tests when another device of a group (a partner) is ruled out as the issuer of a token. Times are seconds from the token's `genTime`. The
+ * token's moment is from −2 s to +3 s, and a lease lasts 180 s.
  */
 
 import test from 'ava';

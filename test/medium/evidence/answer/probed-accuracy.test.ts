@@ -1,4 +1,4 @@
-/** Only the TSA is ahead, so the audits of its host find nothing. The agent's probes disprove the accuracy of its tokens. */
+/** Tests that the agent's probes disprove the accuracy stated in tokens when the TSA's clock is ahead, although the audited host clock is right. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** A provisional answer about a token names the answer that it will become. */
+/** Tests that a provisional answer about a token names the final answer that is expected. */
 
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * A remedy leads to its goal. Each sentence with a command that an answer about a token or a document can print has a row here. The row
- * provokes the sentence, types the printed command, and checks what the sentence promises.
+ * Tests that the commands which an answer about a token or a document recommends do work. Each sentence with a command has a test case here,
+ * which provokes the sentence, runs the printed command, and checks the promised result.
  */
 
 import { X509Certificate } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * Each rule about a token decides the example in its comment. Times are seconds from the token's `genTime`, which the examples call
- * 10:00:00. The token's accuracy is 2 s, and a lease lasts 180 s.
+ * Tests each rule for the answer about a token with the example from that rule's comment. Times are seconds from the token's `genTime`, which
+ * the examples call 10:00:00. The token's accuracy is 2 s, and a lease lasts 180 s.
  */
 
 import test from 'ava';

@@ -1,4 +1,7 @@
-/** A restriction gives No only from the latest time at which it can have begun. */
+/**
+ * Tests that a restriction, such as a stop, that was recorded while cluster time was frozen gives No only from the latest time at which it can
+ * have begun.
+ */
 
 import test from 'ava';
 import { nodeVerifier } from '#verifier/index.js';

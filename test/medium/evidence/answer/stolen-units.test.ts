@@ -1,4 +1,4 @@
-/** What the stolen key of a time-stamping unit puts in doubt, and how its report survives a recovery. */
+/** Tests which tokens and audits are in doubt after the key of a time-stamping unit was stolen, and that the report of the theft survives a recovery. */
 
 import test from 'ava';
 import { newestCertificatesInDoubt } from '#operations/auditor/evidence/certificates-in-doubt.js';

@@ -1,4 +1,4 @@
-/** The answer about a token at the edges: stops, failures and changes of units within its accuracy, groups, and TSAs that leave. */
+/** Tests the answer about a token in edge cases: stops, failed audits and changes of units close to the token's time, groups, and TSAs that leave. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** A cluster was copied, and the files of both logs meet. */
+/** Tests the answers when a copied cluster has forked the log, and the verifier is given files from both forks. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

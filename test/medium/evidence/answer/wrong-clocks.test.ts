@@ -1,4 +1,4 @@
-/** The doubts about the times that a wrong clock wrote, and the caps on doubts that need no order. */
+/** Tests the doubts that cover the false times which a TSA's wrong clock wrote into tokens, and the caps on doubts that arise without an order. */
 
 import test from 'ava';
 import { restoreStateMachine } from '#state-machine/state-machine.js';

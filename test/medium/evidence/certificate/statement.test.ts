@@ -1,4 +1,4 @@
-/** Statements and signed statements that differ from a sound one in one place, where no other test of their kind looks. */
+/** Tests that the statement inside an audit certificate, signed or not, is refused if it has a single defect that no other test covers. */
 
 import test from 'ava';
 import { concat } from '#base/bytes.js';

@@ -1,4 +1,7 @@
-/** From opting in to the answer of an evidence file. test/support/answers/coverage.ts compares it with brackets in random worlds. */
+/**
+ * Tests coverage statements, from a device's opting in to the answer that its evidence file gives. test/support/answers/coverage.ts compares
+ * such answers with those from brackets in random simulations.
+ */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** What a closed TAA leaves for the tokens that its public evidence does not answer for, and what it tells their holders. */
+/** Tests the gap proofs that a closed TAA issues for tokens which its public evidence does not cover, and the answers that the tokens' holders get. */
 
 import { writeFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The doubts that single records cause, as the state machine and the readers of the log derive them. */
+/** Tests which doubts each kind of record causes, both in the state machine and in the programs that derive doubts from the log. */
 
 import test from 'ava';
 import { decode, encode, type CborMap, type CborObject } from '#base/cbor.js';

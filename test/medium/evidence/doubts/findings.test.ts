@@ -1,6 +1,6 @@
 /**
- * One rule for keys that do not record: an interval wholly outside the limit is a finding, and a later one wholly inside ends it. Times are
- * in seconds, rounded to ten.
+ * Tests the rule for units that record no tokens: a measured offset whose interval lies wholly outside the limit begins a doubt, and a later
+ * one wholly inside the limit ends that doubt. Times are in seconds, rounded to ten.
  */
 
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** A doubt about a wrong clock applies to the tokens of its key, whichever device held the key at the time that they claim. */
+/** Tests that a doubt about a wrong clock applies to all tokens of the unit's key, whichever device held that key at the time stated in the token. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

@@ -1,4 +1,4 @@
-/** A clock that an audit by token has seen wrong stays in doubt until it is shown right. */
+/** Tests that a clock which failed an audit by token stays in doubt until the clock is shown to be right. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

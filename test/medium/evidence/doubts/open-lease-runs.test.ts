@@ -1,4 +1,7 @@
-/** A wrong clock of a device with a lease stays in doubt until it is shown right, unless its tokens need a record. Times are in seconds. */
+/**
+ * Tests that the wrong clock of a device with a lease stays in doubt until the clock is shown right, unless the device has a recording unit.
+ * Times are in seconds.
+ */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

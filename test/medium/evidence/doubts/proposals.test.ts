@@ -1,4 +1,4 @@
-/** Doubts that await a decision: what proposes them, how far they reach, and what puts them in force. */
+/** Tests proposed doubts: which events propose a doubt, how far back a proposed doubt applies, and which events put it in force. */
 
 import test from 'ava';
 import { confirmDoubt } from '#state-machine/orders/confirm-doubt.js';

@@ -1,4 +1,7 @@
-/** People correct the doubt about a measured wrong clock with true times, and the cluster adds the error. */
+/**
+ * Tests corrections of a doubt about a wrong clock: people give the period in true time, and the cluster widens the period by the clock's
+ * measured error.
+ */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

@@ -1,4 +1,4 @@
-/** Which audits and which further doubts the details of a moment name. */
+/** Tests which audits and which additional doubts are listed in the detailed explanation of the answer about a moment. */
 
 import test from 'ava';
 import { NS_PER_S } from '#base/time/types.js';

@@ -1,4 +1,7 @@
-/** The details of one stamp for each cause of No, In doubt and Not shown. test/fixtures/screens/details keeps them in both languages, to be read. */
+/**
+ * Tests the detailed explanation of a time-stamp's answer for each cause of No, In doubt and Not shown. test/fixtures/screens/details holds
+ * the expected output in English and Japanese, for people to review.
+ */
 
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Why a doubt that is in force near a moment does not count against it. */
+/** Tests how an answer explains that a doubt in force near a moment does not apply to that moment. */
 
 import test from 'ava';
 import { NS_PER_S, taiNs } from '#base/time/types.js';

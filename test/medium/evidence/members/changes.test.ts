@@ -1,4 +1,4 @@
-/** The rules for changing people and members, and which history of the members a node believes. */
+/** Tests the rules for orders that change people and members, and which of two histories of the membership a node follows. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

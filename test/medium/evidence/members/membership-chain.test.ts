@@ -1,4 +1,4 @@
-/** Changes of the members whose orders are signed, but not by the right key, or do not say what the chain needs. */
+/** Tests that a verifier refuses a change of the members whose order is signed by the wrong key, or is of the wrong kind or cluster. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

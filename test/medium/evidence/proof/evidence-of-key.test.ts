@@ -1,4 +1,7 @@
-/** The evidence files of other TSAs add nothing to the cost of a token, and change no answer. The tests count the verified signatures. */
+/**
+ * Tests that the evidence files of unrelated TSAs neither slow down the verification of a token nor change its answer. The tests count the
+ * verified signatures.
+ */
 
 import { mock } from 'node:test';
 import test from 'ava';

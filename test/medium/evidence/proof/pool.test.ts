@@ -1,4 +1,4 @@
-/** A pool that a service keeps does not grow or slow down with the files that it has seen already. */
+/** Tests that a long-lived pool of evidence files neither grows nor slows down when the same files are added again. */
 
 import test from 'ava';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** A proof file is saved from as few sources as give the same answer for the same reasons. */
+/** Tests that a saved proof file contains only as many of the evidence files as are needed to give the same answer for the same reasons. */
 
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';

@@ -1,4 +1,7 @@
-/** What many proofs have in common is verified once, whatever its size and whatever the order of the proofs. The tests count that work. */
+/**
+ * Tests that evidence which many proof files share is verified only once, whatever its size and the order of the files. The tests count the
+ * verifications.
+ */
 
 import { mock } from 'node:test';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The index of a published folder, and the names that a reader may ask for. */
+/** Tests the index file of a folder of published evidence, and that no name in the index can lead a verifier out of that folder. */
 
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';

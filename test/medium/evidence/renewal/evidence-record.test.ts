@@ -1,4 +1,4 @@
-/** Evidence records and their tokens that cannot be verified. `damaged` accuses the file, so each cause must be the right one. */
+/** Tests the causes given for evidence records and their tokens that cannot be verified. The cause `damaged` blames the file, so it must be accurate. */
 
 import { sign } from 'node:crypto';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The path from the token of an outside service to a root that the verifier has chosen. */
+/** Tests the validation of the certificate chain from an outside service's time-stamp token to a root that the verifier trusts. */
 
 import { sign, type KeyObject } from 'node:crypto';
 import test from 'ava';

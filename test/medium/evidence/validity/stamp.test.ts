@@ -1,4 +1,4 @@
-/** The validity of a stamp under the reader's roots. OpenSSL is the CA. */
+/** Tests the X.509 validity of a time-stamp (chain, expiry, revocation) under the roots that the user trusts. OpenSSL acts as the CA. */
 
 import { generateKeyPairSync } from 'node:crypto';
 import { concat } from '#base/bytes.js';

@@ -1,4 +1,7 @@
-/** One short story of anchoring. test/slow/node/core/anchoring.test.ts has the schedule over days, and the faults of the services. */
+/**
+ * Tests that a node anchors the log again after each interval. test/slow/node/core/anchoring.test.ts has the schedule over days, and the
+ * faults of the outside time-stamping services.
+ */
 
 import test from 'ava';
 import { HOUR } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** Throws planted at each boundary of whole nodes: which stay with one client, and which end the node. */
+/** Injects exceptions at each boundary inside whole nodes, and tests which exceptions affect only one client and which end the node. */
 
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf } from '#base/bytes.js';

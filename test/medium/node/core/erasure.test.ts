@@ -1,4 +1,4 @@
-/** Names and contacts travel in the consensus log and stay beside the ledger. An order erases them from both, and from backups. */
+/** Tests that an order erases names and contacts from the Raft log, from the detached bodies beside the ledger, and from backups. */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Nodes are born the same day with certificates that end the same day: what one does whose issuing certificate runs out. */
+/** Tests how a node behaves when its issuing certificate expires. Nodes that were set up on the same day all reach that date together. */
 
 import test from 'ava';
 import { equalBytes } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** After an error that ends its process, a node has some seconds left until its databases are closed: it must not use them. */
+/** Tests that a node writes nothing after a fatal error, in the seconds that remain until its databases are closed. */
 
 import test from 'ava';
 import { durNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** What whole nodes refuse to confirm and sign, with the wiring between their sessions, their clock and their keys. */
+/** Tests which measurements a node refuses to confirm and certify, with its sessions, its clock and its keys wired together. */
 
 import test from 'ava';
 import type { ClockReading } from '#base/time/types.js';

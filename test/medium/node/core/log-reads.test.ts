@@ -1,4 +1,4 @@
-/** Whole nodes: a person who reads other people's data gets on record, also at a node that cannot commit at that time. */
+/** Tests, on whole nodes, that a person's read of other people's data is recorded in the log, even if the node cannot commit at that time. */
 
 import test from 'ava';
 import { S, SmallCluster } from '../../../support/node/core/small-cluster.js';

@@ -1,4 +1,4 @@
-/** When a node does all of its work, and what it says when it does not. */
+/** Tests when a node counts as ready and healthy, and which impairments it reports otherwise. */
 
 import test from 'ava';
 import { nodeId } from '#raft/types.js';

@@ -1,4 +1,4 @@
-/** What a node applies reaches its disk, at a pace that the disk can bear for years. */
+/** Tests that a node syncs its ledger and writes snapshots of its state often enough, but at a rate that a disk can sustain for years. */
 
 import test from 'ava';
 import { Ledger } from '#audit/ledger.js';

@@ -1,6 +1,6 @@
 /**
- * A stop order without a quorum: the node that is given it stops the device at once, keeps the order over a restart, and has it
- * recorded when somebody can commit again, with the time at which it acted.
+ * Tests a stop order that arrives while there is no quorum. The receiving node stops the device at once and keeps the order across a restart.
+ * Once a quorum returns, the order is recorded with the time at which the node acted.
  */
 
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** What a node must refuse around keys, documents, backups and its leadership, with the code of each refusal. */
+/** Tests a node's refusals of unusable keys, documents, backups and transfers of leadership, with the code of each refusal. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

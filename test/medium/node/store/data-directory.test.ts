@@ -1,4 +1,4 @@
-/** Whose directory is it, is it whole, may it be opened? Every refusal names its cause and what to do. */
+/** Tests the checks of a data directory's owner and completeness before it is opened. Every refusal names its cause and what to do. */
 
 import {
   chmodSync,

@@ -1,4 +1,4 @@
-/** Documents on a real disk. */
+/** Tests a node's store for the documents of the register, on a real disk: uploads, damage and a full volume. */
 
 import fs, {
   mkdtempSync,

@@ -1,4 +1,4 @@
-/** One conformance suite for every engine, with the naive model that the memory engine is. */
+/** Runs one conformance suite against every storage engine. The in-memory engine serves as the naive model. */
 
 import { join } from 'node:path';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** What happens before what in one persist, which part of the log a start walks, and failures of the guard file. */
+/** Tests the order of the disk writes when the Raft log is persisted, the part of the log that is checked at the start, and failures of the guard file. */
 
 import test from 'ava';
 import { logIndex, type Entry } from '#raft/types.js';

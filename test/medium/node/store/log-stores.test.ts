@@ -1,4 +1,4 @@
-/** The stores in memory, on which simulations rest, do what the real ones do, and refuse what those refuse. */
+/** Tests that the in-memory stores of the Raft log, which the simulations use, accept and refuse the same calls as the stores on disk. */
 
 import test, { type ExecutionContext } from 'ava';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What LevelDB is read on: where it lies, what room it takes, and that nothing of it stays. */
+/** Tests the private copy through which a LevelDB database is opened read-only: the copy's location, its disk space, and its removal. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

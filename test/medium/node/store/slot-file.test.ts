@@ -1,4 +1,4 @@
-/** The files of guard and witness: no page of them that the disk loses costs the node, as long as its twin stands. */
+/** Tests that the guard and witness files, which store each page twice, survive the loss of either copy. */
 
 import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Who can read a written file, and which names it may have. */
+/** Tests the permissions of files that are written atomically, and that such a file may have the longest possible name. */
 
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The watcher of files that people replace, and the lane in which it reads. */
+/** Tests the watcher that reloads files which people replace, and the queue (`ReadLane`) through which the watcher reads one file at a time. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

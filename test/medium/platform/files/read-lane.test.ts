@@ -1,4 +1,7 @@
-/** A lane while other work holds every thread for files. Each story runs in a process of its own, which has only one such thread. */
+/**
+ * Tests the queue for background file reads (`ReadLane`) while other work occupies Node's whole thread pool. Each test runs in a separate
+ * process whose pool has only one thread.
+ */
 
 import { execFile, execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** YAML as people and templates write it: what would exhaust the process is refused, and faults name their line. */
+/** Tests the parsing of YAML as people and templates write it. Input that would exhaust the process is refused, and errors name their line. */
 
 import test from 'ava';
 import { readYaml, YamlError } from '#platform/files/yaml-text.js';

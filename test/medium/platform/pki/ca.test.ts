@@ -1,4 +1,4 @@
-/** What the authority decides by itself about a new certificate. test/quick/platform/pki has what it takes from the request. */
+/** Tests the fields that the certificate authority sets by itself in a new X.509 certificate. test/quick/platform/pki tests those taken from the request. */
 
 import test from 'ava';
 import { parseCertificate } from '#base/x509.js';

@@ -1,4 +1,4 @@
-/** The advice for a file in the wrong format. test/slow/platform/pki runs the commands that are advised. */
+/** Tests the advice for a key or certificate file in the wrong format. test/slow/platform/pki runs the commands that are advised. */
 
 import test from 'ava';
 import { bitString, integer, oid, sequence, explicit } from '#base/der.js';

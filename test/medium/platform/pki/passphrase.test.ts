@@ -1,4 +1,4 @@
-/** Which passphrases are too weak for a new key, and which spellings of a passphrase open an old one. */
+/** Tests which passphrases are too weak for a new key, and which variant spellings of a passphrase open an existing key. */
 
 import test from 'ava';
 import { passphraseSpellings, passphraseWeakness, trimmedPassphrase } from '#platform/pki/passphrase.js';

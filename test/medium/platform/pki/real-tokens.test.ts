@@ -1,4 +1,4 @@
-/** One key on each kind of token that the README names. test/slow/platform/pki has the rest of their behaviour. */
+/** Tests one key on each kind of PKCS#11 token that the README names. test/slow/platform/pki has the rest of the tokens' behaviour. */
 
 import test, { type ExecutionContext } from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

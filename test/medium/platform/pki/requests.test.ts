@@ -1,4 +1,7 @@
-/** What a node or a person sends to the root holds no secret. test/slow/cluster/members/by-request.test.ts goes on to a running cluster. */
+/**
+ * Tests that the certificate request which a node or a person sends to the root CA holds no private key.
+ * test/slow/cluster/members/by-request.test.ts continues up to a running cluster.
+ */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

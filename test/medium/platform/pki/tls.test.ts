@@ -1,4 +1,4 @@
-/** The TLS profile on real sockets: what either side refuses, whichever side the other one is. */
+/** Tests the TLS settings on real sockets: the connections that our clients and our servers refuse, whatever program is at the other end. */
 
 import { once } from 'node:events';
 import { connect as connectTcp, type AddressInfo } from 'node:net';

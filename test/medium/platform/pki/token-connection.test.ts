@@ -1,4 +1,4 @@
-/** A node does not wait for ever for a signer process that never answers, and leaves no such process behind. */
+/** Tests that a node does not wait for ever for a PKCS#11 signer process that never answers, and leaves no such process behind. */
 
 import type { ChildProcess } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';

@@ -1,4 +1,4 @@
-/** PKCS#11 URIs and key references, which need no token. */
+/** Tests the parsing of PKCS#11 URIs and of the files that refer to a key on a token. These tests need no PKCS#11 token. */
 
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The lines of taad, and what they tell of leaders and quorums. */
+/** Tests the format of taad's log lines, and the messages about elections and a lost quorum. */
 
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import test from 'ava';

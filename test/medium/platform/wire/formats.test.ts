@@ -1,4 +1,4 @@
-/** The golden files of docs/reference/formats.md that say what travels between programs, and what a TSA and a key directory hold. */
+/** Tests the golden files of docs/reference/formats.md for the messages between programs, and for the files of a TSA and of a key directory. */
 
 import { chmodSync, copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

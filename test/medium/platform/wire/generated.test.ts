@@ -1,4 +1,4 @@
-/** What is made from proto/ and from tables is current, and what was published is not broken. */
+/** Tests that the files generated from proto/ and from tables are up to date, and that the published interfaces have no breaking change. */
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

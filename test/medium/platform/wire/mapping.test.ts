@@ -1,4 +1,4 @@
-/** Session messages survive protobuf unchanged, and whatever bytes arrive give a message or a field at fault. */
+/** Tests that session messages round-trip through protobuf, and that any received bytes give either a message or an error that names the faulty field. */
 
 import test from 'ava';
 import { clockStates, durNs, leapStates, taiNs } from '#base/time/types.js';

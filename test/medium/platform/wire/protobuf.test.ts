@@ -1,4 +1,4 @@
-/** The codecs by hand give and take the same bytes as the loader's, which reads the same proto/ files. */
+/** Tests that the hand-written protobuf codecs read and write the same bytes as proto-loader does with the files in proto/. */
 
 import test from 'ava';
 import type { MessageTypeDefinition } from '@grpc/proto-loader';

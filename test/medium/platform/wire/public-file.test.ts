@@ -1,4 +1,4 @@
-/** Files from addresses that strangers have written. */
+/** Tests downloads from URLs that third parties supply: private addresses are refused, and redirections and size are limited. */
 
 import test from 'ava';
 import { httpExchange } from '#platform/wire/http/http-client.js';

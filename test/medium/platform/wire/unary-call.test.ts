@@ -1,4 +1,4 @@
-/** Deadlines that stand still while data arrives. The test moves the timers, and the bytes are real. */
+/** Tests that the deadline of a gRPC call is extended while data keeps arriving. The timers are fake, and the bytes are real. */
 
 import { once } from 'node:events';
 import { createServer, type ServerHttp2Stream } from 'node:http2';

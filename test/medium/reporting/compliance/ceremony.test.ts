@@ -1,4 +1,7 @@
-/** Key ceremonies: the offline commands, what apply demands of the minutes, and what the criteria make of them. */
+/**
+ * Tests key ceremonies: the offline commands, the state machine's checks of the signed minutes, and how the minutes count for the
+ * accreditation criteria.
+ */
 
 import {
   existsSync,

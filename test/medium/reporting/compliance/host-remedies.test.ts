@@ -1,4 +1,4 @@
-/** The remedies for the keys of a node, typed into a real shell, and what the node then reports of its passphrase. */
+/** Runs the advised commands for protecting a node's keys in a real shell, and tests what the node then reports about its passphrase. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

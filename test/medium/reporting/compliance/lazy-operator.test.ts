@@ -1,4 +1,4 @@
-/** An operator who does the least that could turn a row green, and what the table makes of it. */
+/** Tests that an operator cannot turn a row of the compliance table green with a token effort, such as a blank file. */
 
 import test from 'ava';
 import { overviewOf } from '../../../../cmd/taactl/commands/compliance/text.js';

@@ -1,4 +1,4 @@
-/** A TSA that has a lease, but says that it refuses its customers: how it is counted, and whose turn it is. */
+/** Tests the diagnosis of a TSA that has a lease, but reports that it refuses its customers: how the TSA is counted, and who is told to act. */
 
 import test from 'ava';
 import { summarise } from '#operations/operator/doctor/summary.js';

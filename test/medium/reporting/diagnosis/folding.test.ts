@@ -1,4 +1,4 @@
-/** One cause gives one message, and no message hides another cause. */
+/** Tests that the diagnosis merges the findings with one cause into one message, without hiding any other cause. */
 
 import test from 'ava';
 import type { Device } from '#operations/cluster-client/device-summary.js';

@@ -1,4 +1,4 @@
-/** A clock uses no samples around a leap second. If it polls very often it is in holdover then, and that is no fault. */
+/** Tests that the diagnosis does not warn of a holdover around a leap second. A clock uses no samples then, so one that polls often enters holdover. */
 
 import test from 'ava';
 import { summarise } from '#operations/operator/doctor/summary.js';

@@ -1,4 +1,7 @@
-/** A node's own sentences reach `taactl status` and the journal, so they keep the same rule as the remedies of the catalogue. */
+/**
+ * Tests that a node's own messages, which reach `taactl status` and the systemd journal, follow the same rule as the remedies of findings: the
+ * first command that a message offers only reads, and any other command comes after its condition.
+ */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Searches of an index with many files, as callers make them: complete, bounded in each turn, and ended with their caller. */
+/** Tests that searches of a log index with many files are complete, do bounded work in each step, and end when their caller goes away. */
 
 import test from 'ava';
 import { queryAudits } from '#reporting/history/past-audits.js';

@@ -1,4 +1,4 @@
-/** What a report advises a subscriber whose TSAs could not serve at the end of the month, and what it says about a spare. */
+/** Tests a monthly report's advice to a subscriber whose TSAs could not issue at the end of the month, and its text about a spare TSA. */
 
 import test from 'ava';
 import { colours } from '#reporting/reports/rendering/colours.js';

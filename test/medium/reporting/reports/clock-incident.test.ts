@@ -1,4 +1,4 @@
-/** A report does not blame the subscriber alone for a loss that the TAA's own clocks may have caused. */
+/** Tests that a monthly report does not blame the subscriber alone for a loss of service that the TAA's own clocks may have caused. */
 
 import test from 'ava';
 import { closing, incident } from '../../../support/reporting/reports/concern-stories.js';

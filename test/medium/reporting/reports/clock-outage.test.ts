@@ -1,4 +1,4 @@
-/** The pages of a report give the time in which no clock of the TAA served as the TAA's own fault. */
+/** Tests that a monthly report blames the TAA, and not the TSA, for the periods in which none of the TAA's clocks served time. */
 
 import test from 'ava';
 import { LastHours, minute } from '../../../support/reporting/reports/last-hours.js';

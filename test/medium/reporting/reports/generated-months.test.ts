@@ -1,4 +1,4 @@
-/** The advice of a report on generated months, held against what the generator did. */
+/** Tests a monthly report's advice on randomly generated months, by comparing the advice with the events that the generator produced. */
 
 import test from 'ava';
 import { resultMessagesIn } from '#reporting/reports/rendering/result/messages.js';

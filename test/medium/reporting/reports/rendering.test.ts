@@ -1,4 +1,4 @@
-/** Pages and tables of a report: each names its hash, and every text of a user stays text. */
+/** Tests the pages and CSV tables of a monthly report: each names the report's hash, and users' text never becomes markup or a formula. */
 
 import { spawnSync } from 'node:child_process';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** A retired TSA is called retired on the pages of a report, and stops counting. */
+/** Tests that a monthly report shows a retired TSA as retired, and no longer counts that TSA in the availability. */
 
 import test from 'ava';
 import { SubscriberIndex } from '#node/runtime/backends/subscriber-index.js';

@@ -1,4 +1,4 @@
-/** The pages of a report count only the time in which the service was owed. */
+/** Tests that the availability in a monthly report counts only the time in which the TAA owed the service, such as the time before a termination. */
 
 import test from 'ava';
 import { durNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The pages of a report state no standing cluster time as a fact. */
+/** Tests that a monthly report does not present a frozen cluster time as the exact time of an event. */
 
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';

@@ -1,4 +1,7 @@
-/** Reports that releases have stored keep their bytes and their tables, and get today's pages. Release 0.10.0 wrote the files in formats/reports. */
+/**
+ * Tests that monthly reports stored by earlier releases keep their bytes and CSV tables, and render with the current pages. Release 0.10.0
+ * wrote the files in formats/reports.
+ */
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What a report's pages tell a subscriber to do works for a subscriber, as printed. */
+/** Tests that the commands which a monthly report prints work as printed, with only the rights of a subscriber. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** What a host without a chrony file gets confirmed, in virtual time: no token that a fast slew has hidden, and nearly all right ones. */
+/**
+ * Tests which tokens are confirmed on a host without a chrony configuration, whose slew rate the SDK must assume: nearly all right tokens, and
+ * no token whose error a fast slew has hidden. Time is virtual.
+ */
 
 import test from 'ava';
 import { min } from '#base/time/arithmetic.js';

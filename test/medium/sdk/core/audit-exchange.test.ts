@@ -1,4 +1,4 @@
-/** Audits with whatever outcome, and outcomes that were lost with their node. */
+/** Tests how the SDK handles each outcome of an audit, and fetches from another node an outcome that was lost when a node failed. */
 
 import test from 'ava';
 import { SdkError } from '#sdk/errors.js';

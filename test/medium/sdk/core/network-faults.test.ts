@@ -1,4 +1,4 @@
-/** What the operator's guide promises a TSA whose network is dead or slow: the supplied policy, on virtual time. */
+/** Tests the behaviour that the operator's guide promises for a TSA whose network is down or slow, with the supplied policy and on virtual time. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Which node a TSA is connected to, and when it goes on to another. */
+/** Tests which node a TSA connects to, and when the TSA switches to another node. */
 
 import test from 'ava';
 import { Endpoints } from '#sdk/core/link/endpoints.js';

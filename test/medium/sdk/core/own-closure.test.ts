@@ -1,4 +1,4 @@
-/** What a client tells its node about being closed, in virtual time. */
+/** Tests how an SDK client reports to its node that the TSA has stopped issuing for a local cause. Time is virtual. */
 
 import test from 'ava';
 import { rarelyAudited } from '../../../support/sdk/scene.js';

@@ -1,4 +1,4 @@
-/** The client's life with a scripted cluster, told in virtual time: its start, its end, and any order of faults. */
+/** Tests the life cycle of an SDK client against a scripted cluster in virtual time: start, shutdown, and faults in any order. */
 
 import test from 'ava';
 import type { ClientEvent } from '#sdk/core/events.js';

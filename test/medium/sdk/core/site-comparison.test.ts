@@ -1,4 +1,4 @@
-/** A TSA among nodes of which one tells a false time. The scripted nodes pass every audit, as a lying node would. */
+/** Tests how a TSA compares the times of several sites when one node serves a false time. The scripted nodes pass every audit, as a lying node would. */
 
 import test from 'ava';
 import { durNs } from '#base/time/types.js';

@@ -1,4 +1,7 @@
-/** A TSA that records no tokens stores the suspicion of a pause at once, because a restart forgets the readings that could prove the pause. */
+/**
+ * Tests that a TSA which records no tokens stores at once its suspicion that its machine was paused, because a restart loses the clock
+ * readings that could prove the pause.
+ */
 
 import test from 'ava';
 import { rarelyAudited } from '../../../support/sdk/scene.js';

@@ -1,4 +1,7 @@
-/** Which list a token goes into, if any, once the nodes have been asked after it. A scripted cluster in virtual time knows the truth. */
+/**
+ * Tests whether a token goes into a confirmed list, a plain list or no list, after the SDK has compared its time with the nodes. The scripted
+ * cluster runs in virtual time, so the test knows the true time.
+ */
 
 import test from 'ava';
 import { isConfirmedList } from '#evidence/token-lists.js';

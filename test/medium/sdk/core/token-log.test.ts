@@ -1,4 +1,4 @@
-/** The way of a token's hash from the TSA to the log, with a scripted cluster in virtual time. */
+/** Tests how the SDK stores a token's hash and gets that hash recorded in the audit log, with a scripted cluster in virtual time. */
 
 import test from 'ava';
 import type { TokenEntry } from '#sdk/core/tokens/token-entry.js';

@@ -1,4 +1,4 @@
-/** A search for tokens ends at a node that never comes to its last page, and such a node proves no loss. */
+/** Tests that the SDK's search for the records of tokens ends even if a node sends pages without end, and then does not count the tokens as lost. */
 
 import test from 'ava';
 import { LogQuestions, type ListPage } from '#sdk/records/log-questions.js';

@@ -1,4 +1,4 @@
-/** A whole client tells its program of each file in the store that it cannot read or write, and goes on. */
+/** Tests that an SDK client reports to its program each stored file that cannot be read or written, and keeps running. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Which certificates a TSA fetches after it was registered anew, so that its audits are numbered from the start. */
+/** Tests which missed audit certificates a TSA fetches after it was registered again, which restarts the numbering of its audits. */
 
 import test from 'ava';
 import { MissedCertificates } from '#sdk/store/missed-certificates.js';

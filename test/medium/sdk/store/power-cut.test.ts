@@ -1,4 +1,4 @@
-/** Whatever a part of the SDK's store has reported as written or removed stays so after a power cut. */
+/** Tests that every write or removal which the SDK's store has reported as done survives a power cut. */
 
 import { join } from 'node:path';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Registrations can be taken back, and are bounded: an operator's stolen key fills nothing for good. */
+/** Tests that devices can be deregistered and that their number is capped, so that an operator's stolen key cannot fill the table of devices for good. */
 
 import test from 'ava';
 import { clusterId, factsOf, registration, typesOf } from '../../../support/state-machine/cluster.js';

@@ -1,4 +1,4 @@
-/** What the audited device itself signs: with the keys of a node alone, nobody can speak for it. */
+/** Tests that measurements and acknowledgements need the audited device's own signature, so that a node's keys are not enough to forge them. */
 
 import test from 'ava';
 import { encodeCommand } from '#state-machine/commands/commands.js';

@@ -1,4 +1,7 @@
-/** Certificates on record, the list of what ends or fills up, and its notices. Certificates and their signatures are real. */
+/**
+ * Tests the recording of X.509 certificates, the list of items that expire or near a cap, and the warnings about those items. The certificates
+ * and their signatures are real.
+ */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

@@ -1,4 +1,4 @@
-/** What one person, or whoever has stolen one key, gets through where two must sign: nothing that two honest people cannot undo. */
+/** Tests that, where orders need two signatures, one person or one stolen key can do nothing that two honest people cannot undo. */
 
 import test, { type ExecutionContext } from 'ava';
 import { canApprove } from '#state-machine/approval/approvals.js';

@@ -1,4 +1,4 @@
-/** At the edges of what people and nodes can do, the state can still be restored, and an order is either whole or refused. */
+/** Tests that, even after extreme commands from people and nodes, the replicated state can be restored, and each order applies fully or is refused. */
 
 import test from 'ava';
 import { InterruptionsInLog } from '#operations/auditor/checks/interruptions.js';

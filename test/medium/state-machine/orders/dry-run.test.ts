@@ -1,4 +1,4 @@
-/** The dry run of an order answers as apply would, and leaves the state as it was. */
+/** Tests that the dry run of an order gives the same result as applying the order, and leaves the state unchanged. */
 
 import { readFileSync, readdirSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The closing of a cluster: what must be finished before, what is accepted afterwards, and what an auditor checks. */
+/** Tests the closing of a cluster: its preconditions, the commands that are still accepted afterwards, and the checks of an auditor. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

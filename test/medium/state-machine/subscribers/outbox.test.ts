@@ -1,4 +1,4 @@
-/** The outbox: what subscribers must be told is on record, and is owed until it has reached them or is too old. */
+/** Tests the outbox of notices to subscribers: each notice is recorded, and stays pending until it is delivered or too old. */
 
 import test from 'ava';
 import { initialState } from '#state-machine/genesis-state.js';

@@ -1,4 +1,4 @@
-/** Whom the cluster tells what, and how it knows what has arrived. */
+/** Tests which events cause a notice to which subscribers, and how the cluster learns that a notice has arrived. */
 
 import test from 'ava';
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** When the bound with which the clock last served may be held against the reference. */
+/** Tests when a node's clock may use the error bound with which it last served time to check the reference for a jump. */
 
 import test from 'ava';
 import { boundFromSample } from '#clock/core/bound.js';

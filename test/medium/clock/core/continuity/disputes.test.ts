@@ -1,4 +1,7 @@
-/** One site is down, and the machine of a second is paused. test/slow/clock/core/disputes.test.ts has the disputes that must stay. */
+/**
+ * Tests that the clocks of two sites recover from a disagreement when the third site is down and the machine of one of the two was paused.
+ * test/slow/clock/core/disputes.test.ts has the disagreements that must persist.
+ */
 
 import test from 'ava';
 import { HOUR, MINUTE } from '#base/time/types.js';

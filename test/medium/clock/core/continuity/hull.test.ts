@@ -1,4 +1,7 @@
-/** After a small jump of the reference, three sites serve the hull of both times, and their wait ends only by proof or by a release. */
+/**
+ * Tests that, after a small jump of the reference, three sites serve an interval that contains both the old and the new time (the hull). The
+ * clocks settle on one time only after a proof, or after an operator's release.
+ */
 
 import test from 'ava';
 import { decodePeerPacket, encodePeerPacket, PEER_PACKET_BYTES } from '#clock/core/packets/peer-packet.js';

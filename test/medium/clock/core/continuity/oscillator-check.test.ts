@@ -1,4 +1,4 @@
-/** Only a majority shows that this host's oscillator is not the one that moved. */
+/** Tests that a node's clock rules out a jump of its own oscillator only if comparisons with a majority of the nodes show no such jump. */
 
 import test from 'ava';
 import { OscillatorCheck } from '#clock/core/continuity/oscillator-check.js';

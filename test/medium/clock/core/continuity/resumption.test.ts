@@ -1,4 +1,4 @@
-/** A node that restarts on a running host serves again within seconds, but only the time that its serving peers confirm. */
+/** Tests that a node which restarts without a reboot serves time again within seconds, but only a time that its serving peers confirm. */
 
 import test from 'ava';
 import type { ClockMemory } from '#clock/core/memory.js';

@@ -1,4 +1,7 @@
-/** Two faults at once give no false time, and every state has an exit. The world's oracle fails a story for any false interval. */
+/**
+ * Tests that two simultaneous faults make no clock serve a false time, and leave no clock stuck. The simulation fails a test as soon as a
+ * served interval misses the true time.
+ */
 
 import test from 'ava';
 import { DAY, HOUR, MINUTE } from '#base/time/types.js';

@@ -1,4 +1,7 @@
-/** While the peers vouch for the oscillator, the addresses of the reference vote on a contradiction, and a change of route stops nothing. */
+/**
+ * Tests that, when the reference contradicts a clock whose oscillator the peers confirm, the majority of the reference's server addresses
+ * decides. A change of the network route does not stop the clock.
+ */
 
 import test from 'ava';
 import { profiles } from '#clock/core/profile.js';

@@ -1,4 +1,4 @@
-/** What NICT receives from a node, and how soon the node has its time back, whatever happens to its host and its uplink. */
+/** Tests that a node keeps to its allowance of NTP requests to NICT, and how soon its clock resynchronises, through reboots and outages of the uplink. */
 
 import test from 'ava';
 import { profiles } from '#clock/core/profile.js';

@@ -1,4 +1,4 @@
-/** Roles: references alone steer; monitors only make an abnormal reference known. */
+/** Tests the two roles of time sources: only references steer the clock, while monitors only reveal a faulty reference. */
 import test from 'ava';
 import { verdictOf } from '#clock/core/sources/monitors.js';
 import type { MonitorView } from '#clock/core/sources/monitors.js';

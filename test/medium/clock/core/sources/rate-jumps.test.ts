@@ -1,4 +1,4 @@
-/** Peers cannot see every jump of an oscillator's rate, so the samples must reveal such a jump. */
+/** Tests that samples of the reference reveal a jump in the frequency of a node's oscillator, because the peers cannot detect every such jump. */
 
 import test from 'ava';
 import { HOUR, MINUTE } from '#base/time/types.js';

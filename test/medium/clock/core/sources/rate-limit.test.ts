@@ -1,4 +1,4 @@
-/** The clock beside a server that drops requests which come too fast. */
+/** Tests a node's clock against an NTP server that drops requests which come too fast. */
 import test from 'ava';
 import { MINUTE, NS_PER_S } from '#base/time/types.js';
 import { isServing } from '#clock/core/peer-relation.js';

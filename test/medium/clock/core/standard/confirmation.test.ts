@@ -1,4 +1,7 @@
-/** A standard may have stepped while it was silent. The range that confirms its link proves only that the step was small. */
+/**
+ * Tests that a clock's error bound stays true if its frequency standard stepped while unreachable. Confirming the standard's offset afterwards
+ * proves only that any step was small.
+ */
 
 import test from 'ava';
 import { HOUR, MINUTE, NS_PER_MS } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** A node that was away longer than logs reach comes back: a small snapshot, then every record, each proven. */
+/** Tests how a node catches up after its peers have trimmed their Raft logs: the node fetches a snapshot of the state, then every record with its proof. */
 
 import test, { type ExecutionContext } from 'ava';
 import { decodeSnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';

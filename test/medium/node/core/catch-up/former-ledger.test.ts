@@ -1,4 +1,4 @@
-/** Nodes that were started with a program that cannot read their ledgers: one after the other, and all at once. */
+/** Tests nodes that start with a build that cannot read their ledgers, both when this happens to one node at a time and to all nodes at once. */
 
 import test from 'ava';
 import type { FormerLedger } from '#audit/storage.js';

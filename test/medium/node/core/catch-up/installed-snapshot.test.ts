@@ -1,4 +1,4 @@
-/** A snapshot takes the place of what a node had applied, whatever the node applies while it comes in. */
+/** Tests that a Raft snapshot from a peer replaces a node's applied state, even if the node applies further entries while the snapshot arrives. */
 
 import test from 'ava';
 import { policyAfter } from '#evidence/members/member-history.js';

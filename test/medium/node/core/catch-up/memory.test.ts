@@ -1,4 +1,4 @@
-/** The memory of a catch-up does not depend on the length of the log. `npm run bench -- catch-up` measures it. */
+/** Tests that the memory which a lagging node needs to catch up does not grow with the log. `npm run bench -- catch-up` measures that memory. */
 
 import test from 'ava';
 import { MAX_IN_FLIGHT } from '#node/core/catch-up/read-ahead.js';

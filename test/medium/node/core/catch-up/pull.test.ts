@@ -1,4 +1,4 @@
-/** What a node that was left behind takes from its peers: only what is right, each piece once, and where one peer stops another goes on. */
+/** Tests that a lagging node accepts only verified data from its peers, fetches each piece once, and continues with another peer when one fails. */
 
 import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';

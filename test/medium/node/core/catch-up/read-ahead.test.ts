@@ -1,4 +1,4 @@
-/** A ledger is fetched with several requests in flight, and with its bundles compressed if the peer can do that. */
+/** Tests that a node fetches a peer's ledger with several requests in flight, and gets the bundles of records compressed if the peer supports that. */
 
 import test from 'ava';
 import { fillStart } from '#audit/fill.js';

@@ -1,4 +1,4 @@
-/** A node whose log was found damaged: it says so, promises nothing, and takes part again only when it is whole. */
+/** Tests that a node with a damaged Raft log reports the damage, neither votes nor acknowledges entries, and rejoins only after the repair. */
 
 import test from 'ava';
 import { S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';

@@ -1,4 +1,4 @@
-/** What a voter does and says while it fetches old records. */
+/** Tests the readiness and the status of a voting node that is still fetching old records from its peers. */
 
 import test from 'ava';
 import { saltedHash } from '#base/salted-hash.js';

@@ -1,7 +1,4 @@
-/**
- * What the log says of a clock is what the clock did: each change of its state once, with its reason, and no disruption where
- * there was none.
- */
+/** Tests that the log records each change of state of a node's clock once and with its reason, and records no disruption that did not happen. */
 
 import test from 'ava';
 import { OLDEST_VERSION } from '#state-machine/state.js';

@@ -1,4 +1,4 @@
-/** A node whose leap-seconds.list is not the approved one measures nothing and issues nothing; with the approved one it does. */
+/** Tests that a node neither measures nor issues certificates unless its leap-seconds.list is the approved one. */
 
 import test from 'ava';
 import { concat } from '#base/bytes.js';

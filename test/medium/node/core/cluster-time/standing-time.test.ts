@@ -1,4 +1,4 @@
-/** What nodes propose while the leader has no time, so that cluster time stands still. */
+/** Tests which commands nodes propose while cluster time is frozen because the leader's clock serves no time. */
 
 import test from 'ava';
 import { sha256 } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** When an operator is told that nothing is published any more, and audits therefore never end. */
+/** Tests when the operator is warned that no checkpoints are being published, which keeps audits from completing, and which cause is named. */
 
 import test from 'ava';
 import { whyUnpublished, type VoterStatus } from '#node/core/health/publication-monitor.js';

@@ -1,4 +1,4 @@
-/** Whole nodes: leadership goes to the preferred site and returns there, but never to a node that could not stamp the time. */
+/** Tests, on whole nodes, that leadership moves to the preferred site and returns there, but never to a node whose clock serves no time. */
 
 import test from 'ava';
 import { S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';

@@ -1,4 +1,4 @@
-/** Whole nodes: a leader changes the voters although nobody has ordered that. */
+/** Tests, on whole nodes, that an alarm is raised if a leader changes the voters without an order. */
 
 import test from 'ava';
 import type { NodeCore } from '#node/core/node.js';

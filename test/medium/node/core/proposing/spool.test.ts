@@ -1,4 +1,4 @@
-/** Restrictions and faults that nobody can commit: they wait in order, survive a restart, and are on record once. */
+/** Tests the spool: restrictions and faults that cannot be committed yet wait in order, survive a restart, and are recorded exactly once. */
 import { appendFileSync, promises, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';

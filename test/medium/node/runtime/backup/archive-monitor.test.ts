@@ -1,4 +1,4 @@
-/** What a node says about the daily archive, given the files that systemd has left. */
+/** Tests a node's warnings about the daily export of the archive, which the node derives from the files that the systemd units leave. */
 
 import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { mock } from 'node:test';

@@ -1,4 +1,4 @@
-/** What a backup takes from a node whose ledger is damaged, and what it mends of its own files. */
+/** Tests which data a backup copies from a node with a damaged ledger, and how the backup repairs its own damaged files. */
 
 import fs, { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

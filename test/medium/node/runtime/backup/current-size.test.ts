@@ -1,4 +1,4 @@
-/** The question of `taad backup` and the answer of its node, through real files. */
+/** Tests how `taad backup` asks the running node for the current size of the log, and gets the answer, through real files. */
 
 import { mkdirSync, readdirSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** A member that has left: the copies of its keys must go, and its name must not come back. */
+/** Tests that the key copies of a former member are removed from backups, and that no backup is restored under that member's name. */
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

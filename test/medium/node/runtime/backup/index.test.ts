@@ -1,4 +1,4 @@
-/** `taad backup` on real directories: what a run writes, what it refuses, and what it leaves to the node. */
+/** Tests `taad backup` on real directories: the files that it writes, the destinations that it refuses, and the record that it asks the node to propose. */
 
 import fs, { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Which changes of the off-site access change its hashes. A missed one leaves a useless safe, and a needless one a false alarm. */
+/**
+ * Tests the hashes of the credentials for the off-site backup, which show whether the copy of those credentials in the physical safe is
+ * outdated. A missed change leaves a useless copy, and a needless change of the hashes raises a false alarm.
+ */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

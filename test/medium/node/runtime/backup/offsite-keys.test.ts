@@ -1,4 +1,4 @@
-/** A backup may hold copies of keys for the safe. ./offsite.test.ts has the rest of `taad offsite`. */
+/** Tests that `taad offsite` does not send the copies of keys in a backup off site. ./offsite.test.ts has the rest of `taad offsite`. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** What a backup makes durable, and when. test/slow/node/runtime/backup/power-cut.test.ts restores after a cut at every moment. */
+/**
+ * Tests which files a backup syncs to disk, and in which order. test/slow/node/runtime/backup/power-cut.test.ts restores after a power cut at
+ * every step.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** How a node works off the records that backups have left for it. */
+/** Tests how a node proposes, in order, the records that runs of `taad backup` have left in files. */
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** What a backup tells the operator and the log about itself. The cluster's view of its own recoverability rests on that record. */
+/** Tests the warnings of a backup run, and the record of that run in the log. From that record the cluster judges whether it could be recovered. */
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

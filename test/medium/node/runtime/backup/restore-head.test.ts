@@ -1,4 +1,4 @@
-/** What a restore of the head fetches, proves and refuses. */
+/** Tests which data `taad restore --head-only`, which restores the state and only the newest records, fetches, verifies and refuses. */
 
 import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** What a restore makes up for a lost file. ./lost-files.test.ts has copies of other clusters, and erased documents. */
+/** Tests how a restore replaces a file that the backup has lost. ./lost-files.test.ts has copies of other clusters, and erased documents. */
 
 import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A restore that is long enough for threads gives the same ledger, and meets damage in the same way, as one without them. */
+/** Tests that a large restore, which uses worker threads, gives the same ledger and handles damage in the same way as a restore without threads. */
 
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

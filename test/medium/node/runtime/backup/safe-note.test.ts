@@ -1,4 +1,4 @@
-/** Whether a node notices that its safe could no longer restore it, and sends nobody to the vault in vain. */
+/** Tests whether a node notices that the copies of its keys and credentials in the physical safe are outdated, without raising false alarms. */
 
 import { mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A backup reads its node again while that may help, and ends against a node that never gets better. */
+/** Tests that a backup retries reading the node's data while a retry may help, and ends if the missing data never appears. */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Which directories are lost with the machine, on an imitated host. test/slow/node/runtime/backup/own-disk.test.ts has real mounts. */
+/**
+ * Tests which backup directories count as being on the node's own disks, and so would be lost with the machine. The host is simulated.
+ * test/slow/node/runtime/backup/own-disk.test.ts has real mounts.
+ */
 
 import fs, { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

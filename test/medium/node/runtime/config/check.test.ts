@@ -1,4 +1,4 @@
-/** `taad --check-config` names each site whose loss stops the service: of the members that there are now, not of the first ones. */
+/** Tests that `taad --check-config` names each site whose loss would stop the service, judging by the current members and not by the genesis. */
 
 import {
   appendFileSync,

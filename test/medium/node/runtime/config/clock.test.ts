@@ -1,4 +1,4 @@
-/** The section `clock` of a node's configuration: what can be said, and what is refused with which remedy. */
+/** Tests the section `clock` of a node's configuration: the accepted settings, and the refused ones with their remedies. */
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';

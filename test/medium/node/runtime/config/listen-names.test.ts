@@ -1,4 +1,4 @@
-/** A host name under `listen` stands for all of its addresses. */
+/** Tests that a node listens on every address of a host name that is given under `listen` in its configuration. */
 import { promises as dns } from 'node:dns';
 import { once } from 'node:events';
 import { createServer } from 'node:net';

@@ -1,4 +1,4 @@
-/** The dispatcher in virtual time: contacts that refuse, servers that are away, and leaders that change. */
+/** Tests the dispatcher of notices in virtual time, with recipients that refuse, servers that are down, and changes of leader. */
 
 import test from 'ava';
 import type { SubscriberDetails } from '#state-machine/subscribers/details.js';

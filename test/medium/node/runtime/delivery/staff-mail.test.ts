@@ -1,4 +1,4 @@
-/** Who is responsible for an entry that is due gets a letter, through an SMTP server on loopback. */
+/** Tests that the staff responsible for a register entry get an e-mail when the entry is due. The SMTP server is on loopback. */
 
 import test from 'ava';
 import { ComplianceMonitor } from '#node/runtime/monitors/compliance.js';

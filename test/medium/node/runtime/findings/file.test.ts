@@ -1,4 +1,4 @@
-/** The newest findings reach the disk, whenever they are raised. */
+/** Tests that the file with a node's findings is always brought up to date, also if a finding is raised during a write. */
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The files that a node keeps beside its store are damaged in turn. test/slow/node/runtime/backup/each-file.test.ts damages those of the store. */
+/**
+ * Tests how a node copes when each of the files beside its databases is damaged in turn. test/slow/node/runtime/backup/each-file.test.ts
+ * damages the files of the databases.
+ */
 
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Certificates that end are told of in time, with what to do. */
+/** Tests that a node warns early of the expiry of its X.509 certificates, and says what to do. */
 
 import test from 'ava';
 import {

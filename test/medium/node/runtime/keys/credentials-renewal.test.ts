@@ -1,4 +1,4 @@
-/** What people and programs do to the files of a certificate while the node runs. */
+/** Tests that a running node reloads its TLS certificate and key, in the various ways in which people and programs replace those files. */
 
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

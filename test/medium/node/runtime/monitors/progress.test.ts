@@ -1,4 +1,4 @@
-/** What simulated nodes report while their work does not advance, or advances slowly. */
+/** Tests the findings and the readiness of simulated nodes whose disks hang or are slow, so that commits stall or slow down. */
 
 import test from 'ava';
 import { MonitoredCluster } from '../../../../support/simulation/health/cluster.js';

@@ -1,4 +1,4 @@
-/** A node that hears its leader is not ready for that alone. */
+/** Tests that a follower which receives the leader's messages, but cannot reach the leader, is not ready. */
 
 import test from 'ava';
 import { ReplicationMonitor } from '#node/runtime/monitors/replication.js';

@@ -1,4 +1,7 @@
-/** The check of the safe while a file hangs or is slow. test/slow/safeguards/backups.test.ts has the ways in which a safe becomes stale. */
+/**
+ * Tests the check whether the key copies in the physical safe are current, while a file that the check reads hangs or is slow.
+ * test/slow/safeguards/backups.test.ts has the ways in which those copies become stale.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What simulated nodes report of the service as their TSAs see it. */
+/** Tests when simulated nodes report a loss of service, which they judge by whether their TSAs get leases. */
 
 import test from 'ava';
 import { orderCommand, registrationOf } from '../../../../support/simulation/genesis.js';

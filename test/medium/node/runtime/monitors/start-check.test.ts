@@ -1,4 +1,4 @@
-/** The check of a running node whether it would start again. */
+/** Tests a running node's check whether its current configuration file would let it start again. */
 
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

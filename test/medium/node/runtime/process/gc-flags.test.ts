@@ -1,4 +1,4 @@
-/** The garbage collector's settings, which V8 takes or ignores without a word, and which mean something else in each of its versions. */
+/** Tests that the flags for the garbage collector take effect. V8 ignores flags silently, and their meaning changes between its versions. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

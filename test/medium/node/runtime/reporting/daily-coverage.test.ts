@@ -1,4 +1,4 @@
-/** A node derives the coverage statements of a day, after other nodes have reported theirs to the real state machine. */
+/** Tests that a node derives a day's coverage statements, and compares them with those that other nodes have reported to the real state machine. */
 
 import test from 'ava';
 import type { DetachedBody } from '#audit/types.js';

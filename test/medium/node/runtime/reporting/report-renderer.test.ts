@@ -1,4 +1,4 @@
-/** Reports are laid out in a thread of their own: what goes wrong there stays there. */
+/** Tests that reports are rendered in a separate thread, and that a failure in that thread does not affect the node or the next report. */
 
 import test from 'ava';
 import { ReportRenderer } from '#node/runtime/reporting/report-renderer.js';

@@ -1,4 +1,4 @@
-/** What the production clock finds about its sources reaches the operator. */
+/** Tests that the production clock's findings about its time sources reach the operator as warnings and alarms. */
 
 import test from 'ava';
 import { profiles } from '#clock/core/profile.js';

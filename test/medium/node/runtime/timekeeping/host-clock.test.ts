@@ -1,4 +1,4 @@
-/** The discipline of the host's clock is on record from the start, in order or not, and so is each change of it. */
+/** Tests that a node records whether the host's clock is properly synchronised, at the start and at each change. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** "Safe to restart", from a clock's state through the link reports to the line of `taactl node list`. */
+/** Tests whether a node is shown as "safe to restart", from the state of its clock through its reports to its peers to `taactl node list`. */
 
 import test from 'ava';
 import { restartText } from '../../../../../cmd/taactl/commands/node/restart-text.js';

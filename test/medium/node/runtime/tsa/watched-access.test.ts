@@ -1,4 +1,4 @@
-/** What a node does and reports while a client certificate of `tsaAccess` ages, is replaced, or hangs. */
+/** Tests a node while the client certificate with which it reaches a TSA (`tsaAccess`) expires or is replaced, or while its file hangs. */
 
 import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';

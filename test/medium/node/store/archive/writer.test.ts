@@ -1,4 +1,4 @@
-/** The directories into which no archive is written, and what a later export keeps of an earlier one. */
+/** Tests which destination directories the export of an archive refuses, and which files a later export keeps from an earlier one. */
 
 import { existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Which old files a daily run of a backup or an export reads again. */
+/** Tests which files of earlier runs the daily backup or export reads again to check for damage. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Which damage a write cures, and which needs a new ledger. A write into a damaged table would make the engine refuse all writes. */
+/**
+ * Tests the diagnosis of a damaged ledger: whether rewriting a value repairs it, or a rebuild is needed. A write into a damaged table would
+ * make the storage engine refuse all writes.
+ */
 
 import test from 'ava';
 import { NO_WRITES } from '#audit/storage.js';

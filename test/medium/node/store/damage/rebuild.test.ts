@@ -1,4 +1,4 @@
-/** When a damaged ledger is not rebuilt. ./salvage.test.ts has what a rebuild saves. */
+/** Tests the cases in which the rebuild of a damaged ledger is refused. ./salvage.test.ts tests which data a rebuild saves. */
 
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The copy of a damaged ledger: what it saves, what it refuses, and what a crash leaves. */
+/** Tests the rebuild that copies a damaged ledger into a new one: which data is saved, which is refused, and the state after a crash. */
 
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Which engine a node gets with each binary of RocksDB, and what it is told to do. Each machine is a process of its own. */
+/** Tests which storage engine a node selects, and which advice it gives, with each binary of RocksDB. Each simulated machine is a separate process. */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';

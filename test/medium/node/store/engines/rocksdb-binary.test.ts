@@ -1,4 +1,4 @@
-/** A node moves its ledger to LevelDB if the probe of RocksDB fails, so only the binary itself may make the probe fail. */
+/** Tests that only a faulty binary fails the check whether RocksDB loads, because a failed check makes the node move its ledger to LevelDB. */
 
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The history beside the ledger: kept, made again, and never short of a part that is missing. */
+/** Tests that the history, an index of the records in files beside the ledger, is kept, is rebuilt when damaged, and never gives an incomplete result. */
 
 import fs, { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The engine under the Raft log against crashes, damage and readers beside it. What every engine does, engines.test.ts says. */
+/**
+ * Tests the journal, the storage engine of the Raft log, against crashes, damage and concurrent readers. ../engines.test.ts tests the
+ * behaviour that all engines share.
+ */
 
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Sectors of the log that the disk cannot read any more: damage like any other, and told as what it is. */
+/** Tests that unreadable disk sectors in the Raft log are reported as such, and are repaired like any other damage. */
 
 import fs, { existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

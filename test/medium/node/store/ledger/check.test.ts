@@ -1,4 +1,4 @@
-/** The checks of a ledger that is still being filled. It may have gaps, and an older snapshot would forget what it lacks. */
+/** Tests the checks of a ledger that is still being fetched from peers. Such a ledger may have gaps, of which an older state snapshot knows nothing. */
 
 import test from 'ava';
 import { openKeyValueStore } from '#node/store/engines/kv.js';

@@ -1,4 +1,4 @@
-/** A copy of a database whose engine works meanwhile. test/slow/node/store/ledger/database-copy.test.ts has the real engines. */
+/** Tests copying a database while its storage engine compacts it. test/slow/node/store/ledger/database-copy.test.ts has the real engines. */
 
 import fs, { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

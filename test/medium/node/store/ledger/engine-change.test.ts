@@ -1,4 +1,4 @@
-/** A ledger changes its engine: by the command, and by being built anew where the old one cannot be read. */
+/** Tests how a ledger moves to another storage engine: by a command, or by a rebuild when the old ledger cannot be read. */
 
 import fs, { cpSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Full bundles as they are stored: plain by older programs, compressed by this one. */
+/** Tests how full bundles of records are stored in the ledger: uncompressed by older releases, and compressed by the current one. */
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

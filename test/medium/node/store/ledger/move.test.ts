@@ -1,4 +1,4 @@
-/** The moves of a ledger to another engine that are refused. ./engine-change.test.ts has those that succeed. */
+/** Tests when the move of a ledger to another storage engine is refused. ./engine-change.test.ts has the moves that succeed. */
 
 import fs, { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Which checkpoints a ledger gives up. */
+/** Tests which checkpoints a ledger deletes as redundant. */
 
 import test from 'ava';
 import { sha256 } from '#base/crypto.js';

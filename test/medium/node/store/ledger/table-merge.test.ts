@@ -1,4 +1,7 @@
-/** The merge of the small tables that releases up to 0.3 left. test/slow/node/store/aging.test.ts has ledgers of a realistic size. */
+/**
+ * Tests the merge of the many small database tables that releases up to 0.3 left in a ledger. test/slow/node/store/aging.test.ts has ledgers
+ * of a realistic size.
+ */
 
 import { existsSync, statSync, truncateSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';

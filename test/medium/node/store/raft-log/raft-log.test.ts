@@ -1,4 +1,4 @@
-/** The Raft log on disk: what is acknowledged is found again, what was damaged is not taken for the log. */
+/** Tests the Raft log on disk: acknowledged entries survive reopening, and damaged data is never accepted as part of the log. */
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

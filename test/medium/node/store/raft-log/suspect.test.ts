@@ -1,4 +1,4 @@
-/** What a damaged log is told to be: repairable in place exactly when nothing that was promised is in doubt. */
+/** Tests that a damaged Raft log counts as repairable in place exactly when no vote or acknowledged entry may have been forgotten. */
 
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Giving up the front of the log: what remains is found again after any crash, and trimming is never taken for damage. */
+/** Tests the trimming of old entries from the Raft log: the remaining entries survive any crash, and a trim is never mistaken for damage. */
 
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

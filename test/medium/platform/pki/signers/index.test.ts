@@ -1,4 +1,4 @@
-/** What the commands refuse about keys in files and on a real token. test/slow/platform/pki has the rest of the tokens' behaviour. */
+/** Tests the refusals of the key commands, for keys in files and on a real PKCS#11 token. test/slow/platform/pki has the rest of the tokens' behaviour. */
 
 import { spawnSync } from 'node:child_process';
 import fs, { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The table of the criteria, over stories of the state machine. */
+/** Tests the compliance table, which rates each accreditation criterion, on scenarios that run through the state machine. */
 
 import test from 'ava';
 import type { NodeReport } from '#state-machine/members/node-report.js';

@@ -1,4 +1,4 @@
-/** Past audits and records through the administration listener. */
+/** Tests queries for past audits and records through a node's administration API. */
 
 import test from 'ava';
 import type { FindEntriesResponse__Output } from '#platform/wire/gen/taa/v1/FindEntriesResponse.js';

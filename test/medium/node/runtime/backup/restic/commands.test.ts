@@ -1,4 +1,4 @@
-/** An off-site run ends against a repository that never gets better. A script stands in for restic. */
+/** Tests that an off-site backup ends even if the restic repository stays locked, damaged or silent. A script stands in for restic. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What counts as progress of restic. A script stands in for it, and the test gives the time and the counters of its I/O. */
+/** Tests how a slow restic process is distinguished from a hung one. A script stands in for restic, and the test supplies the time and the I/O counters. */
 
 import fs, { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

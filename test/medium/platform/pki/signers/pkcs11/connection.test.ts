@@ -1,4 +1,4 @@
-/** A node's connection to signer processes that answer, end and fail exactly when the test says so. */
+/** Tests a node's connection to the child process that signs with a PKCS#11 token. Stub processes answer, end and fail on the test's command. */
 
 import childProcess from 'node:child_process';
 import { EventEmitter } from 'node:events';

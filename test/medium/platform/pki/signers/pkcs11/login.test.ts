@@ -1,4 +1,4 @@
-/** Which PIN reaches a token, and how often: a few wrong ones lock it, and a right one that is held back stops a node. */
+/** Tests which PIN is sent to a PKCS#11 token, and how often. A few wrong PINs lock the token, while withholding the right PIN stops the node. */
 
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The real signer process on SoftHSM2. A test keeps one process for all its requests, because each start costs more than they do. */
+/** Tests the real child process that signs with a PKCS#11 token, on SoftHSM2. Each test reuses one process, because a start costs more than the requests. */
 
 import { execFileSync, type ChildProcess } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';

@@ -1,4 +1,4 @@
-/** What a session refuses, on an imitated token that takes any state at once. */
+/** Tests the refusals of a PKCS#11 session, on a fake token that the test can put into any state. */
 
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
