@@ -1,4 +1,4 @@
-/** What `taa-agent check` prints. It has no JSON, so its opening sentence is held against its findings. */
+/** Tests the output of `taa-agent check`. The command has no JSON output, so the tests compare its summary sentence with the findings that it prints. */
 
 import test from 'ava';
 import { finding } from '#agent/core/findings.js';

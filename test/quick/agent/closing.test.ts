@@ -1,4 +1,4 @@
-/** What `taa-agent close` closes after the configuration was changed under a running agent. */
+/** Tests which outputs (the agent's ways to stop a TSA) `taa-agent close` closes if the configuration was changed while the agent ran. */
 
 import { chownSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

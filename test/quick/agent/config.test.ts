@@ -1,4 +1,4 @@
-/** The configuration, its documents, and what `taa-agent check` finds. */
+/** Tests the agent's configuration file, the agent's supplied example and alert rules, and the mistakes that `taa-agent check` finds. */
 
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

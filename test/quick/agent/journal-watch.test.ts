@@ -1,4 +1,4 @@
-/** Whether the agent knows that its journal cannot be written, while no client sends a request. */
+/** Tests that the agent notices when its on-disk queue of token hashes (the token journal) cannot be written, even while no client sends a request. */
 
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

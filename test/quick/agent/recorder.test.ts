@@ -1,4 +1,4 @@
-/** How the gate's thread hands tokens to the journal. */
+/** Tests how the gate's thread hands tokens to the on-disk queue of tokens to be recorded (the token journal), and waits for the sync. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';

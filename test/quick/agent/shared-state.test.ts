@@ -1,4 +1,4 @@
-/** The snapshot that the agent's main thread shares with its other threads. */
+/** Tests the shared memory through which the agent's main thread publishes its current state to the other threads. */
 
 import { mock } from 'node:test';
 import { serialize } from 'node:v8';

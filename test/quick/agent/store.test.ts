@@ -1,4 +1,4 @@
-/** What the agent keeps on disk, and the clock that it has audited. */
+/** Tests the files that the agent keeps on disk, such as notices and reports, and how the agent reads the host clock for audits. */
 
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

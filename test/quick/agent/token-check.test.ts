@@ -1,4 +1,4 @@
-/** What the gate makes of signers and of answers to its probes, and what the agent keeps and says about them. */
+/** Tests how the gate checks the signers of tokens and the responses to its probes, and which results the agent stores and reports. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

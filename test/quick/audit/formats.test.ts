@@ -1,4 +1,4 @@
-/** The golden files of docs/reference/formats.md: written once, read back for ever. A change of a byte here is a change of format. */
+/** Tests the golden files of docs/reference/formats.md for the audit log, which must stay readable for ever. Changing a byte of them changes a format. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

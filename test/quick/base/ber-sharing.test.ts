@@ -1,4 +1,4 @@
-/** The state machine reads tokens with `sharingBerReader`, so that must accept exactly what `berReader` does. */
+/** Tests that `sharingBerReader`, with which the state machine parses time-stamp tokens, accepts exactly the same inputs as `berReader`. */
 
 import test from 'ava';
 import { berReader, sharingBerReader } from '#base/ber.js';

@@ -1,4 +1,4 @@
-/** A function that remembers its results keeps a bounded number of them. */
+/** Tests the memoisation helpers, which cache only a bounded number of a function's results. */
 
 import test from 'ava';
 import { remembering, rememberingEach } from '#base/caches/remember.js';

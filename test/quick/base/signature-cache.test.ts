@@ -1,4 +1,4 @@
-/** Signatures that verified are not verified again, and nothing else is taken for them. */
+/** Tests that the signature cache skips only signatures that have already verified, and never accepts any other. */
 
 import test from 'ava';
 import { cachingVerifier } from '#base/caches/signature-cache.js';

@@ -1,4 +1,4 @@
-/** How a request ends: whether it has left the host, as the kernel tells it, and that its socket is closed. */
+/** Tests how an NTP request ends: whether the kernel reports that the packet left the host, and that the socket is closed. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mock } from 'node:test';

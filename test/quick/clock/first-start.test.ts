@@ -1,4 +1,4 @@
-/** A node may start at once on a new host, whose chronyd will correct the oscillator's frequency only an hour later. */
+/** Tests that a node's clock stays true when the node starts on a new host whose chronyd corrects the oscillator's frequency only an hour later. */
 
 import test from 'ava';
 import type { HostView } from '#clock/core/host-clock/host-sync.js';

@@ -1,4 +1,4 @@
-/** What a node can do when NICT refuses it, loses a packet, or is silent at its start. */
+/** Tests how a node's clock copes when NICT refuses its requests, a packet is lost, or NICT is silent when the node starts. */
 
 import test from 'ava';
 import { excludeAddress, afterKiss, mayAsk, noBackOff, withoutDenials } from '#clock/core/budget.js';

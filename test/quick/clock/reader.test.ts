@@ -1,4 +1,4 @@
-/** A reader's time never goes back within an epoch. */
+/** Tests that successive readings of a node's clock never go back in time within one epoch (a period without a disruption of the clock). */
 
 import test from 'ava';
 import type { PublishedClockState } from '#clock/core/reading.js';

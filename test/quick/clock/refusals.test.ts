@@ -1,4 +1,4 @@
-/** A source whose time cannot be used is told once, with the reason and what to do; and when it can be used again. */
+/** Tests that an unusable time source is logged once, with the reason and a remedy, and is logged again when it becomes usable. */
 import test from 'ava';
 import type { RejectionTest } from '#clock/core/events.js';
 import { refusalReasons, refusalText } from '#clock/core/sources/refusal-reasons.js';

@@ -1,4 +1,4 @@
-/** How the addresses of a source are found: all of a name, again after a while, and trouble told when there is none. */
+/** Tests the DNS look-ups for a time source: all addresses of its name are used, the look-up is repeated, and a name without an address is reported. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The main job with real processes: a TSA gets certificates, also after the leader is killed and after all nodes restart. */
+/** Tests with real processes that a TSA gets audit certificates, also after the leader is killed and after all nodes restart. */
 
 import { join } from 'node:path';
 import test from 'ava';

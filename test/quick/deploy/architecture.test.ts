@@ -1,4 +1,4 @@
-/** The architecture document is where a newcomer starts, so its names must lead to today's code. */
+/** Tests that the folders, files and identifiers which the architecture document names exist in the code, because newcomers start there. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';

@@ -1,4 +1,4 @@
-/** Without SyslogIdentifier, systemd tags the lines of a unit with the name of its program, which is `node` for all of ours. */
+/** Tests that each systemd unit sets SyslogIdentifier. Otherwise systemd would tag the log lines of all our services with the program name `node`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The leases that the README states. */
+/** Tests that leases last as long as the README states. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

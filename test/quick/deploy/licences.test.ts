@@ -1,4 +1,4 @@
-/** deploy/debian/copyright says that every npm package in a release has its licence in its folder. */
+/** Tests that every npm package in a release has a licence file in its folder, as deploy/debian/copyright claims. */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

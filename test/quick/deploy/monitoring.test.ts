@@ -1,6 +1,6 @@
 /**
- * The rules for Prometheus and the dashboard for Grafana ask for what a node exports, and every alert has its stories.
- * test/slow/deploy/monitoring.test.ts lets promtool play those stories.
+ * Tests that the Prometheus rules and the Grafana dashboard query only metrics that are exported, and that every alert has test scenarios.
+ * test/slow/deploy/monitoring.test.ts runs those scenarios with promtool.
  */
 
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** The names of a release's files, which GitHub must leave as SHA256SUMS lists them. */
+/** Tests that a release's file names have no character that GitHub would replace, so that the names still match SHA256SUMS. */
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -1,4 +1,4 @@
-/** The runner of the tests leaves no test out, and the build leaves no edit out. */
+/** Tests that the test runner skips no test file, and that the incremental build misses no edited file. */
 
 import { spawnSync } from 'node:child_process';
 import {

@@ -1,4 +1,4 @@
-/** formats.md must name every key that a reader asks for: somebody who writes a verifier from it would otherwise refuse signed data. */
+/** Tests that formats.md names every CBOR key that our parsers read. Otherwise a verifier written from that page would refuse validly signed data. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** docs/reference/formats.md lists the rules about a token under the names, and in the order, that the code has. */
+/** Tests that docs/reference/formats.md lists the rules for the answer about a token with the same names and in the same order as the code. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The one decision about what is in doubt, and the file that proves the doubts of a device. */
+/** Tests the function that decides whether a doubt applies, and the file that proves the doubts of a device. */
 
 import test from 'ava';
 import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';

@@ -1,4 +1,4 @@
-/** Files of published format versions: what once verified verifies for ever, and still encodes to the same bytes. */
+/** Tests that golden evidence files of every published format version still verify, and still encode to the same bytes. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Tests the checker on histories made by hand and, on small random ones, against a search over all orders. */
+/** Tests the linearizability checker on hand-written histories of operations, and on small random ones against a search over all orderings. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The line between two nodes of a laboratory. */
+/** Tests the proxy that delays, throttles or cuts the network link between two nodes of a laboratory. */
 
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';

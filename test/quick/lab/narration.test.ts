@@ -1,4 +1,4 @@
-/** A laboratory says only what it has seen. A real one never fails here, so these sights are made by hand. */
+/** Tests that the laboratory's commentary describes only events that were observed. A real laboratory never fails here, so the observations are made up. */
 
 import test from 'ava';
 import { withNextLeap } from '#lab/lab-time.js';

@@ -1,4 +1,4 @@
-/** `taad lab --dir` of something that is no laboratory. */
+/** Tests that `taad lab --dir` refuses a path that is not a laboratory's directory. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What the laboratory says while its nodes start. */
+/** Tests the progress messages that the laboratory prints while its nodes start. */
 
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

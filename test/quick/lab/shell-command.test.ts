@@ -1,4 +1,4 @@
-/** What the laboratory prints for other terminals works there, in every kind of installation. */
+/** Tests that the commands which the laboratory prints for use in another terminal work there, in every kind of installation. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';

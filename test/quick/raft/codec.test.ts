@@ -1,4 +1,4 @@
-/** Bytes on the wire: everything comes back, nothing that is not a message becomes one. */
+/** Tests the wire format of Raft messages: every message round-trips, and malformed bytes are refused. */
 
 import test from 'ava';
 import { clusterTag, decodeMessage, encodeMessage } from '#raft/codec.js';

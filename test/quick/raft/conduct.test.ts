@@ -1,4 +1,4 @@
-/** Each rule of conduct is shown what breaks it, and what comes close and does not. */
+/** Tests the simulator's checks of how a single Raft node may behave (`Conduct`). Each rule gets a violation, and a near miss that must pass. */
 import test from 'ava';
 import type { Message } from '#raft/core/messages.js';
 import { logIndex, nodeId, term, type Entry } from '#raft/types.js';

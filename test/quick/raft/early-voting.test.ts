@@ -1,4 +1,4 @@
-/** When a learner that still fetches old records becomes a voter, and who leads meanwhile. */
+/** Tests when a Raft learner that is still fetching old records becomes a voter, and which node leads meanwhile. */
 
 import test from 'ava';
 import { ScriptWorld } from '../../support/raft/script.js';

@@ -1,4 +1,4 @@
-/** Every read begins a round of its own: what is judged by the age of a heartbeat must not age faster for it. */
+/** Tests that frequent reads, each of which starts an extra round of Raft heartbeats, do not disturb the checks that depend on a heartbeat's age. */
 
 import test from 'ava';
 import { ScriptWorld } from '../../support/raft/script.js';

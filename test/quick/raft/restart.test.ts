@@ -1,6 +1,6 @@
 /**
- * A snapshot was installed, and the log is still the one of before: what follows the snapshot's entry in it stays, anything
- * else goes (pitfalls M2, M3).
+ * Tests a restart after a Raft snapshot was installed but before the log was updated. Entries that follow the snapshot's last entry in the log
+ * stay, and all others are discarded (pitfalls M2, M3).
  */
 
 import test from 'ava';

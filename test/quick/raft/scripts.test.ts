@@ -1,4 +1,4 @@
-/** Runs the protocol stories in ./scripts: each block's effects must be exactly those written below it. */
+/** Runs the scripted Raft scenarios in ./scripts. Each step must produce exactly the effects that are written below that step. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';

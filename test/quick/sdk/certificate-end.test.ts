@@ -1,4 +1,4 @@
-/** A session outlives the certificate under which it was opened: its end is told before, or it comes as a surprise. */
+/** Tests that a TSA is warned before its TLS certificate expires. An open session outlives the certificate, so the expiry would otherwise go unnoticed. */
 
 import { mock } from 'node:test';
 import test from 'ava';

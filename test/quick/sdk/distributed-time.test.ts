@@ -1,4 +1,4 @@
-/** Distributed time against a simulated path and oscillator whose truth is known. */
+/** Tests the SDK's estimate of the time that the nodes distribute, against a simulated network path and oscillator whose true time is known. */
 
 import test from 'ava';
 import { DisciplinedClock, HOLDOVER_AFTER } from '#sdk/core/disciplined-clock.js';

@@ -1,4 +1,4 @@
-/** The files in which a TSA keeps what it has seen of the log. */
+/** Tests the files in which a TSA keeps the last state of the audit log that it has seen, and the evidence of conflicts in that log. */
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Which certificates of before a TSA asks for, and how often. */
+/** Tests which missed certificates of earlier audits a TSA requests, and how often. */
 
 import test from 'ava';
 import { MissedCertificates } from '#sdk/store/missed-certificates.js';

@@ -1,4 +1,4 @@
-/** Notices reach the program of a TSA once, whatever is lost on the way. */
+/** Tests that each notice reaches the TSA's program exactly once, even if a node sends the notice again. */
 
 import { writeFileSync } from 'node:fs';
 import test from 'ava';

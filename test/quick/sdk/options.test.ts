@@ -1,4 +1,4 @@
-/** What cannot work is refused by `connect` at once, with cause and remedy. */
+/** Tests that `connect` refuses invalid options at once, with the cause and a remedy. */
 
 import { createPrivateKey } from 'node:crypto';
 import { readdirSync, symlinkSync, writeFileSync } from 'node:fs';

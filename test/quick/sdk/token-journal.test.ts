@@ -1,4 +1,4 @@
-/** The files in which tokens and faults wait for their record, and the check that a token must pass first. */
+/** Tests the files in which token hashes and faults wait until they are recorded in the log, and the check that a token must pass to be queued. */
 
 import {
   appendFileSync,

@@ -1,4 +1,4 @@
-/** Slow tests plant bugs by replacing compiled text. After an edit of that text, this file fails in their place, before the merge. */
+/** Tests that the text replacements with which slow tests plant bugs still match the compiled code, so that a stale one fails before the merge. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';

@@ -1,4 +1,7 @@
-/** The limits of each exception, on fixed facts. A world cannot show that its oracle excuses too much. */
+/**
+ * Tests, on fixed facts, the limits of each exception by which the simulations' oracle excuses a wrong Yes. A simulation cannot itself reveal
+ * that its oracle excuses too much.
+ */
 import test from 'ava';
 import { describeSeed, type Traits } from '../../support/answers/description.js';
 import { Facts, type Machine, type Obstacle, type Token } from '../../support/answers/oracle/facts.js';

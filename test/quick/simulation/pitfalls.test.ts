@@ -1,4 +1,4 @@
-/** Each known bug is brought back as a mutant, or pitfalls.ts names what keeps it out; none of that may outlive its test. */
+/** Tests that each known bug is either planted as a mutant, or is listed in pitfalls.ts with tests against that bug which still exist. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import test from 'ava';
 import { mutants } from '../../support/simulation/mutants.js';

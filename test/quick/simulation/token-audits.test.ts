@@ -1,4 +1,4 @@
-/** Each invariant of audits by token can fail. */
+/** Tests that each of the simulator's invariants about audits by token detects a violation, so that none passes vacuously. */
 import test from 'ava';
 import type { Audit } from '#state-machine/model.js';
 import { encode } from '#base/cbor.js';

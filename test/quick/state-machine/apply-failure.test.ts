@@ -1,4 +1,4 @@
-/** What a bug in apply tells the operator. */
+/** Tests the error message that the operator gets when a bug makes the state machine throw while applying a log entry. */
 
 import test, { type ExecutionContext } from 'ava';
 import { operatorMessage, stackOf } from '#platform/program/failure.js';

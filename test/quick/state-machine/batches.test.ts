@@ -1,4 +1,4 @@
-/** Several testimonies of a node in one entry, under one seal: from state machine version 6 on. */
+/** Tests batches, in which a node puts several commands into one log entry under one signature, from state machine version 6 on. */
 
 import test from 'ava';
 import { encodeCommand, type Command } from '#state-machine/commands/commands.js';

@@ -1,4 +1,4 @@
-/** Leap seconds as replicated state, and corrections that become known after the fact. */
+/** Tests leap seconds in the replicated state, and the import of time corrections that are published afterwards. */
 
 import test from 'ava';
 import { CommonViewFiles } from '#state-machine/common-view-files.js';

@@ -1,4 +1,7 @@
-/** What the seal of the code notices, and what it lets pass. ./seal.test.ts holds the product against that seal. */
+/**
+ * Tests which code changes the seal (a stored fingerprint of all code that the state machine runs) notices, and which it ignores.
+ * ./seal.test.ts checks the product against that seal.
+ */
 
 import test from 'ava';
 import {

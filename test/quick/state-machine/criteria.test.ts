@@ -1,4 +1,4 @@
-/** What the guides say of the periods of records. */
+/** Tests that the guides state the retention periods of records correctly. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Every declared field is filled, and followed to wherever it is stored or shown. A field that gets lost on the way fails a test here. */
+/** Tests that every declared field of the policy and of a measurement reaches each place where it is stored or shown. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * The limits of imported files, as the releases have them. Every node parses such a file when it applies the order, so a more tolerant
- * limit splits a cluster just as a stricter one does. The numbers are written out, because the code under test must not supply them.
+ * Tests that the size limits of imported files stay as the releases have them. Every node parses such a file when it applies the importing
+ * order, so a looser limit would make the nodes diverge just as a stricter one would. The numbers are written out, because the code under test
+ * must not supply them.
  */
 
 import test from 'ava';

@@ -1,7 +1,7 @@
 /**
- * Golden histories of the released state machine versions: what was committed, and which records and which state came of
- * it. Every later program must make the same bytes. The releases themselves wrote the files, which are never made anew.
- * Unless a history states its first version, that is 5 if its name ends in `.raised`, and otherwise the version of its folder.
+ * Replays the golden histories of the released state machine versions. Each holds committed commands, and the records and state that resulted.
+ * Every later release must produce the same bytes. The releases themselves wrote the files, which are never regenerated. Unless a history
+ * states its first version, that version is 5 if the name ends in `.raised`, and otherwise the version of the folder.
  */
 
 import { orderNames } from '#state-machine/orders/index.js';

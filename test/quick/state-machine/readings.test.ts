@@ -1,4 +1,4 @@
-/** Who reads what the log holds of others is on record. */
+/** Tests that the state machine records who has read other people's data in the log. */
 
 import test from 'ava';
 import { bornAt, clusterId } from '../../support/state-machine/cluster.js';

@@ -1,4 +1,4 @@
-/** Records: what every leaf says, what is recorded at all and for how long, and bulk appends in the laboratory. */
+/** Tests the fields that every record has, which events are recorded and with which retention period, and bulk appends in the laboratory. */
 
 import test from 'ava';
 import { encodeLabItems, encodeRecord, leafRandom, recordCatalogue } from '#state-machine/records.js';

@@ -1,4 +1,4 @@
-/** Refusals of apply that need little preparation. Each test also shows the nearest case that apply accepts. */
+/** Tests those refusals of the state machine that need little set-up. Each test also shows the nearest case that is accepted. */
 
 import test from 'ava';
 import { builtinLeapTable, withExpiry } from '#base/time/leap-table.js';

@@ -1,4 +1,7 @@
-/** Golden histories show that old commands keep their effect. The seal shows that a released version accepts no new ones. */
+/**
+ * Tests that the state machine's code and declarations match their stored fingerprints (the seal), so that a released version accepts no new
+ * commands. The golden histories show only that old commands keep their effect.
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 import test from 'ava';

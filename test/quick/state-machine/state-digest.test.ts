@@ -1,4 +1,4 @@
-/** The record that proves a snapshot: the digest of the state before the entry that makes it, the same on every node. */
+/** Tests the record that proves a state snapshot. The record holds the digest of the state just before its own log entry, which is equal on all nodes. */
 import test from 'ava';
 import { readStateDigestRecord } from '#evidence/log/audit-records.js';
 import { encode } from '#base/cbor.js';

@@ -1,4 +1,4 @@
-/** The image of the state: what it costs when most of the state is as it was. */
+/** Tests that a snapshot of the replicated state stays small, and is cheap to encode when most of the state is unchanged. */
 import test from 'ava';
 import type { AuditSummary } from '#state-machine/audits/summary.js';
 import { decodeState, encodeState } from '#state-machine/snapshot.js';

@@ -1,4 +1,4 @@
-/** The advice about a certificate of the gate or for SignServer. */
+/** Tests the agent's advice about problems with the gate's TLS certificate, or with the client certificate for SignServer. */
 
 import test from 'ava';
 import { judgeCertificate, type CertificateUser } from '#agent/core/certificates.js';

@@ -1,4 +1,7 @@
-/** Files of time laboratories as receivers write them and as people save and paste them: the rules since version 6. */
+/**
+ * Tests the parsers of time laboratories' files (CGGTTS, Circular T, leap-seconds.list) on the variants that receivers write and that people
+ * save or paste. These parsing rules apply from state machine version 6.
+ */
 
 import test from 'ava';
 import { parseCggtts } from '#base/time/cggtts.js';

@@ -1,4 +1,4 @@
-/** What a node concludes from scripted rounds with its peers: who has a vote, and what each verdict needs. */
+/** Tests what a node concludes from scripted rounds of clock comparisons with its peers: which peers have a vote, and what each verdict needs. */
 
 import test from 'ava';
 import { THIS_NODE } from '#clock/core/own-view.js';

@@ -1,4 +1,4 @@
-/** When the clocks' rounds call a peer quiet, which consensus takes as a hint that its site is lost, and when they record it as silent. */
+/** Tests when the clock comparisons mark a peer as quiet, which Raft takes as a hint that the peer's site is lost, and when they record it as silent. */
 
 import test from 'ava';
 import type { NodeView, PeerExchange } from '#clock/core/peer-relation.js';

@@ -1,4 +1,4 @@
-/** What two samples allow the oscillator to have done, whatever their paths did. */
+/** Tests the bound on an oscillator's frequency error that two samples of the reference prove, whatever the network delays were. */
 import test from 'ava';
 import { RateProof } from '#clock/core/rate-proof.js';
 import type { Sample } from '#clock/core/sample.js';

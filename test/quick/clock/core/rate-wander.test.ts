@@ -1,4 +1,4 @@
-/** Samples prove a past rate, but the bound needs the rate until the next fit. */
+/** Tests that the bound on an oscillator's frequency error allows for future wander, because samples prove only the past frequency. */
 
 import test from 'ava';
 import { tuning } from '#clock/core/profile.js';

@@ -1,4 +1,4 @@
-/** What a reader makes of the published state at one instant. */
+/** Tests how a clock reading for one instant is computed from the state that the clock's worker thread has published. */
 
 import test from 'ava';
 import { WORKER_STALL_NS, readingAt, type PublishedClockState } from '#clock/core/reading.js';

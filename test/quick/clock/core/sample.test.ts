@@ -1,4 +1,4 @@
-/** The interval of a sample includes the error that its server states. */
+/** Tests that the error interval of a clock sample includes the error that the NTP server states for itself. */
 
 import test from 'ava';
 import { NS_PER_S, NS_PER_US } from '#base/time/types.js';

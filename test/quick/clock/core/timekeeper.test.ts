@@ -1,4 +1,4 @@
-/** When a clock that lies behind its high-water mark asks for an operator. */
+/** Tests when a clock needs an operator because its time is earlier than the latest time that it has already served (the high-water mark). */
 
 import test from 'ava';
 import { freshMemory } from '#clock/core/memory.js';

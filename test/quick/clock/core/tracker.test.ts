@@ -1,4 +1,4 @@
-/** What the tracker does anew at each sample, for as long as a clock runs. */
+/** Tests how the clock's tracker updates its error bound and the assumed frequency error with each sample of the reference. */
 
 import test from 'ava';
 import { profiles } from '#clock/core/profile.js';

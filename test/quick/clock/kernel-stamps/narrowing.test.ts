@@ -1,4 +1,4 @@
-/** Whatever happens to the host's clock, the instants of an exchange enclose the packet's true way. */
+/** Tests that the kernel's packet time stamps narrow an NTP exchange without cutting off the true send or receive time, even if the host's clock steps. */
 
 import test from 'ava';
 import { narrowed } from '#clock/kernel-stamps/narrowing.js';

@@ -1,4 +1,4 @@
-/** Real exchanges on loopback. A kernel that lacks something is the real one with that part taken away. */
+/** Tests NTP requests with the kernel's packet time stamps, on loopback. To simulate a kernel that lacks a feature, a test disables that feature. */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** Each rule for the reason of a Yes or Provisional decides the example in its comment. */
+/** Tests each rule that chooses the reason of a Yes or Provisional answer, with the example from that rule's comment. */
 
 import test from 'ava';
 import { taiFromDate } from '#base/time/leap-table.js';

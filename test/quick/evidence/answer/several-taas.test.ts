@@ -1,4 +1,4 @@
-/** The rule that makes one answer of those of two TAAs, as a table. test/medium/verifier/documents/several-taas.test.ts has real evidence. */
+/** Tests, as a table, the rule that combines the answers of two TAAs into one. test/medium/verifier/documents/several-taas.test.ts has real evidence. */
 
 import test from 'ava';
 import { DAY, taiNs } from '#base/time/types.js';

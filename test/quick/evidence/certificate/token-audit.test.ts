@@ -1,4 +1,4 @@
-/** The statement extension of an audit by token. */
+/** Tests the extension that the signed statement of an audit certificate carries if the audit was by token. */
 
 import test from 'ava';
 import { taaOids } from '#base/oids.js';

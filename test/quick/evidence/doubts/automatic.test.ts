@@ -1,4 +1,4 @@
-/** The lists mark each doubt that audits or a device raised about a wrong clock, because such a doubt spares confirmed tokens. */
+/** Tests that a doubt about a wrong clock is marked as automatic if audits or the device raised it, because automatic doubts spare confirmed tokens. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

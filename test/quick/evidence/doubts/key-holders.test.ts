@@ -1,4 +1,4 @@
-/** Since when a device has not had a key decides whether it inherits a doubt about that key. */
+/** Tests that the time at which a device gave up a unit's key decides whether the device inherits a doubt about that key. */
 
 import test from 'ava';
 import { hexOf } from '#base/bytes.js';

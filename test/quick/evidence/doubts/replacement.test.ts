@@ -1,4 +1,4 @@
-/** Which file may replace a published one. */
+/** Tests when a newer doubts file or evidence file may replace one that is already published. */
 
 import test from 'ava';
 import type { VerifiedDoubts } from '#evidence/doubts/file.js';

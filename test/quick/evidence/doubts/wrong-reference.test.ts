@@ -1,4 +1,4 @@
-/** When a common view proves the reference of a site wrong. */
+/** Tests when a GNSS common-view comparison with NICT proves that the reference of a site is wrong. */
 
 import test from 'ava';
 import { parseCggtts, type CggttsFile } from '#base/time/cggtts.js';

@@ -1,4 +1,4 @@
-/** What the audits can disprove about a token that states no accuracy. */
+/** Tests which accuracy is assumed, and compared with the audits, for a token that states no accuracy. */
 
 import test from 'ava';
 import type { JudgedMoment } from '#evidence/moment/index.js';

@@ -1,4 +1,4 @@
-/** Whether audits vouch for a clock during the moment from −2 s to +3 s, with one fact changed at a time. */
+/** Tests whether audits vouch for a clock at a moment whose uncertainty spans −2 s to +3 s. Each case changes one fact of the evidence. */
 
 import test from 'ava';
 import { auditsAround, type AuditsAround } from '#evidence/moment/audits.js';

@@ -1,4 +1,4 @@
-/** Whether a TSA was permitted to issue during the moment from −2 s to +3 s, with one fact changed at a time. */
+/** Tests whether a TSA was permitted to issue at a moment whose uncertainty spans −2 s to +3 s. Each case changes one fact of the evidence. */
 
 import test from 'ava';
 import { auditsAround } from '#evidence/moment/audits.js';

@@ -1,4 +1,4 @@
-/** The name of the device in a list file is signed by nobody, so the records in the file must bear it out. */
+/** Tests that the records in a list file must belong to the device that the file names, because that name is not signed. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** The table of reasons, the next step that it gives, and the sentences of every code. */
+/** Tests the table of reason codes for answers: the next step that each code recommends, and the sentences of each code. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The rounds of the outside services, minute by minute over many days. */
+/** Tests the schedule on which anchors are requested from outside time-stamping services, minute by minute over many days. */
 
 import test from 'ava';
 import { overdueWarning, servicesToAsk, type NamedService } from '#node/core/anchor-schedule.js';

@@ -1,4 +1,4 @@
-/** Before version 7 a node derives from the log which devices a recovery holds. */
+/** Tests that, before state machine version 7, a node derives from the log which devices are on hold after a recovery. */
 
 import test from 'ava';
 import { LedgerError } from '#audit/errors.js';

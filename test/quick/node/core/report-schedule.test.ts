@@ -1,4 +1,4 @@
-/** Reports are made without anybody asking: by one node, also if some are down, and never twice. */
+/** Tests that monthly reports are made automatically: by one node, even if other nodes are down, and never twice. */
 
 import test from 'ava';
 import { isScheduledFor, reportTasks, type ReportTask } from '#node/core/report-schedule.js';

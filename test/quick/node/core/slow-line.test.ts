@@ -1,4 +1,4 @@
-/** Over a line on which an answer takes longer than anybody would wait elsewhere, a node still gets all that it lacks. */
+/** Tests that a lagging node still catches up over a link so slow that each response takes longer than the usual timeout. */
 
 import test from 'ava';
 import { Ledger } from '#audit/ledger.js';

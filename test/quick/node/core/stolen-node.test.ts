@@ -1,4 +1,4 @@
-/** What whoever has a node's keys can do to a device that is connected to another one. */
+/** Tests that the stolen keys of one node cannot harm the audits of a device that is connected to another node. */
 
 import test from 'ava';
 import { encodeCommand } from '#state-machine/commands/commands.js';

@@ -1,4 +1,7 @@
-/** Whole nodes: one that measures nothing says so to its clients, who stay for good with a node that only has their audits refused. */
+/**
+ * Tests, on whole nodes, that a node which cannot audit, such as a witness, tells its clients so. If the node merely refused their audits, the
+ * clients would never switch to another node.
+ */
 
 import test from 'ava';
 import type { SessionResponse } from '#platform/wire/messages.js';

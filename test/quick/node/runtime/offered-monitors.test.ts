@@ -1,4 +1,4 @@
-/** The monitors that the first configuration of a node offers. The file is only parsed. */
+/** Tests the monitors (time sources that only check the clock) that a node's initial configuration offers as comments. The file is only parsed. */
 
 import test from 'ava';
 import { parseConfig } from '#node/runtime/config/index.js';

@@ -1,4 +1,4 @@
-/** deploy/taad.yaml is what an operator reads to know the keys: it names all of them, and the defaults in it are the real ones. */
+/** Tests that the sample deploy/taad.yaml, from which operators learn the configuration keys, names every key and states the real defaults. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

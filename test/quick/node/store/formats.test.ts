@@ -1,4 +1,4 @@
-/** The golden files of docs/reference/formats.md that this room reads back. A change of a byte here is a change of format. */
+/** Tests the golden files of docs/reference/formats.md for a node's storage. Changing a byte of them changes a format. */
 
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Files that people name: of any size, behind links, from pipes, saved by any editor. */
+/** Tests reading a file whose path a user gives: the file may have any size, be a link or a pipe, and come from any editor. */
 
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Paths as they arrive on Windows: with their wildcards, and on drives that give files no ids. */
+/** Tests paths as they arrive on Windows: with unexpanded wildcards, and on drives that give files no ids. */
 
 import fs, { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';

@@ -1,4 +1,4 @@
-/** Free text, as editors and mail programs save it. */
+/** Tests the decoding of free text in the encodings in which editors and mail programs save it. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Lengths and instants as people type them and programs print them. */
+/** Tests the parsing of durations and instants as people type them and programs print them. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** A loaded private key can be sent only after it is exported, so a new export needs a look at where its bytes go. */
+/** Tests that only known modules export a private key. A loaded key can leak only after an export, so every new export needs a review. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The one check of the TLS certificates that people install as files: whether the key fits, and when the end is announced. */
+/** Tests the shared check of TLS certificates that people install as files: whether the key matches, and when the warning of expiry begins. */
 
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import test from 'ava';

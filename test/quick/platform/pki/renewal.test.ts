@@ -1,4 +1,4 @@
-/** What the offline root renews, and what a holder accepts as the renewal of its certificate. */
+/** Tests which X.509 certificates the offline root CA renews, and which certificate a holder accepts as the renewal of its own. */
 
 import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What an authority gets that is to revoke a certificate. */
+/** Tests the revocation request, and the proof of possession of the key, that are prepared for the CA which must revoke an X.509 certificate. */
 
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Whether a renewed TLS pair takes over from the pair in use. */
+/** Tests when a renewed TLS key and certificate replace the pair in use. */
 
 import test from 'ava';
 import { checkKeyPair, type KeyPair } from '#platform/pki/key-pair.js';

@@ -1,4 +1,4 @@
-/** What a session concludes from the flags of a token and its keys, in combinations that SoftHSM2 cannot be brought to state. */
+/** Tests how a PKCS#11 session interprets the flags of a token and of its keys, in combinations that SoftHSM2 cannot produce. */
 
 import { join } from 'node:path';
 import test from 'ava';

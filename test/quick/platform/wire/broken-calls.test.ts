@@ -1,4 +1,7 @@
-/** How a call ends when its node stops under it. The real grpc-js words each end, so a new version with other words fails here. */
+/**
+ * Tests how a gRPC call fails when its node stops during the call. The error texts come from the real grpc-js, so a version that rewords them
+ * fails here.
+ */
 
 import { once } from 'node:events';
 import { constants, createServer, type ServerHttp2Stream } from 'node:http2';

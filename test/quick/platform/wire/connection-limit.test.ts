@@ -1,4 +1,4 @@
-/** The limit of connections under HTTPS, where a request has another socket than its connection. The gate's tests cover plain HTTP. */
+/** Tests the limit on open connections under HTTPS, where a request's TLS socket differs from the accepted TCP socket. The gate's tests cover plain HTTP. */
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

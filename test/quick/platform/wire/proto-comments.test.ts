@@ -1,4 +1,4 @@
-/** proto/ is read by people who have nothing else: every call, field and value says what it means, every quantity its unit. */
+/** Tests that every call, field and value in proto/ has a comment, and every quantity a unit, because some developers have no other documentation. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** One error on both sides of a call: nothing that matters is lost between them. */
+/** Tests that an `RpcError` keeps its reason, details and remedy on the way from the server to the client. */
 
 import { Metadata, status } from '@grpc/grpc-js';
 import test from 'ava';

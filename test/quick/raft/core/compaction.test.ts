@@ -1,4 +1,7 @@
-/** Trimming by a floor that the leader tells: what a majority of ledgers holds, and never what this node may replay. */
+/**
+ * Tests the trimming of the Raft log. A node trims only entries that, as the leader announces, a majority of the ledgers hold, and never an
+ * entry that the node may still have to replay.
+ */
 
 import test from 'ava';
 import { Compaction } from '#raft/core/compaction.js';

@@ -1,4 +1,4 @@
-/** The log's outline and tail against a plain array, and the cursors of durability. */
+/** Tests the Raft core's in-memory view of the log (terms and newest entries) against a plain array, and its tracking of which entries are durable. */
 
 import test from 'ava';
 import { InvariantError } from '#raft/core/assert.js';

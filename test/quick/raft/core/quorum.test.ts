@@ -1,4 +1,4 @@
-/** Majorities against a naive model, and by hand. */
+/** Tests Raft's quorum calculations against a naive model, and with hand-written cases. */
 
 import test from 'ava';
 import { Prng } from '#raft/core/prng.js';

@@ -1,4 +1,4 @@
-/** Records in a copied directory are found alike with its history, without it, and with one that is damaged or of another log. */
+/** Tests that a copy of the log gives the same compliance table whether its history index is present, missing, damaged or from another log. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Row O1.1: a measured TSA must also take its time from the TAA. */
+/** Tests the accreditation criterion O1.1: an audited TSA must also take its time from the TAA. */
 
 import test from 'ava';
 import { durNs, taiNs } from '#base/time/types.js';

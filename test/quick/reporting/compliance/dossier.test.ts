@@ -1,4 +1,4 @@
-/** The dossier as an examiner reads it. test/slow/reporting/printed-dossier.test.ts prints it. */
+/** Tests the content of the dossier for the accreditation examiner. test/slow/reporting/printed-dossier.test.ts prints the dossier. */
 
 import test from 'ava';
 import type { Language } from '#base/language.js';

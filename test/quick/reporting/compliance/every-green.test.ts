@@ -1,4 +1,4 @@
-/** A green that nothing can turn says nothing. A new row or check fails here until a story turns it. */
+/** Tests that every row of the compliance table can turn red or amber. A new row or check fails here until a scenario makes it do so. */
 
 import test from 'ava';
 import { newExpiry } from '#state-machine/expiry/expiry.js';

@@ -1,4 +1,4 @@
-/** The rows of the criteria that read the list of what ends or fills up. */
+/** Tests the rows of the compliance table that depend on expiring certificates and keys, and on caps that fill up. */
 
 import test from 'ava';
 import { newExpiry } from '#state-machine/expiry/expiry.js';

@@ -1,4 +1,4 @@
-/** What the criteria say about outages of the reference and about frequency standards. */
+/** Tests how the compliance table rates outages of the reference, and frequency standards. */
 
 import test from 'ava';
 import { HOUR, MINUTE } from '#base/time/types.js';

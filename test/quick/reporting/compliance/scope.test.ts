@@ -1,4 +1,4 @@
-/** Each row says what was checked and what is left to the examiner, and claims no more. */
+/** Tests that each row of the compliance table says what the program checked and what is left to the examiner, and claims no more. */
 
 import test from 'ava';
 import { schemes } from '#reporting/compliance/core/schemes/index.js';

@@ -1,4 +1,4 @@
-/** Rows T2 and T5: monitors count when they are heard, and a leased line when its contract is in the register. */
+/** Tests the accreditation criteria T2 and T5: monitors count only while they answer, and a leased line only while its contract is in the register. */
 
 import test from 'ava';
 import type { NodeReport } from '#state-machine/members/node-report.js';

@@ -1,4 +1,4 @@
-/** What the criteria and the metrics make of a TSA that is audited by token. */
+/** Tests how the compliance table and the metrics show a TSA that is audited by token. */
 
 import test from 'ava';
 import { countDevices } from '#node/runtime/metrics/device-counts.js';

@@ -1,4 +1,4 @@
-/** The declarations of the findings, against the alerts for Prometheus, the manual, and what was released. */
+/** Tests that the catalogue of findings agrees with the Prometheus alerts, the manual, and the codes of earlier releases. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

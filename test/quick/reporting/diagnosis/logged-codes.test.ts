@@ -1,4 +1,4 @@
-/** No warning or alarm of a node may reach only its journal. */
+/** Tests that every warning and alarm of a node is declared as a finding, so that none appears only in the systemd journal. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';

@@ -1,4 +1,4 @@
-/** A tired operator pastes the first command that a message offers, so that command must do no harm. */
+/** Tests that the first command in the remedy of a finding does no harm, because a tired operator pastes that command first. */
 
 import test from 'ava';
 import { deviceAdvice, gapAdvice } from '#console/view/devices.js';

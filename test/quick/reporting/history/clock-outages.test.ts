@@ -1,4 +1,4 @@
-/** Which cluster times stood still, and when no clock served. Times are seconds. */
+/** Tests how the log's history reveals the periods in which cluster time was frozen, and in which no clock served time. Times are seconds. */
 
 import test from 'ava';
 import { decode, encode, type CborMap, type CborObject } from '#base/cbor.js';

@@ -1,4 +1,4 @@
-/** Every kind of concern reaches the subscriber's notices, its console and the first page of its monthly report, and nobody else's. */
+/** Tests that every kind of problem that concerns a subscriber reaches that subscriber's notices, console and monthly report, and no other subscriber's. */
 
 import test, { type ExecutionContext } from 'ava';
 import type { Language } from '#base/language.js';

@@ -1,4 +1,4 @@
-/** Notices whose text depends on the record behind them: those of a stop drill, and that of a new version of the TAA policy. */
+/** Tests the notices whose text depends on the record that caused them: the notices of a stop drill, and of a new version of the TAA policy. */
 
 import test from 'ava';
 import { hexOf } from '#base/bytes.js';

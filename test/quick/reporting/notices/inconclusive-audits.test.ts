@@ -1,4 +1,4 @@
-/** After three inconclusive audits the lease may still run, so nothing may say whether the tokens get a Yes. */
+/** Tests that messages about three inconclusive audits do not say whether tokens get a Yes, because the lease may still be running. */
 
 import test from 'ava';
 import { builtinLeapTable } from '#base/time/leap-table.js';

@@ -1,4 +1,4 @@
-/** What subscribers read: built-in texts, those of operators, and names that are no part of them. */
+/** Tests the texts of notices to subscribers: the built-in texts, operators' own texts, and that inserted names cannot change the layout. */
 
 import test from 'ava';
 import { noticeKinds, type NoticeKind } from '#state-machine/subscribers/notice-kinds.js';

@@ -1,4 +1,4 @@
-/** The drafted TAA policy as an examiner reads it, beside the accreditation criteria and the program. */
+/** Tests that the generated draft of the TAA policy agrees with the accreditation criteria and with the program's behaviour. */
 
 import test from 'ava';
 import { allowList, tlsProfile } from '#base/allow-list.js';

@@ -1,4 +1,4 @@
-/** The TAA policy: what keeps a text from being published, what it becomes, and how versions differ. */
+/** Tests the TAA policy: which defects keep its text from being published, how the text is rendered, and how two versions are compared. */
 
 import test from 'ava';
 import { differenceOf } from '#reporting/practice/difference.js';

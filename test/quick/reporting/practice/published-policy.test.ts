@@ -1,4 +1,4 @@
-/** Row D1.7 of the criteria mentions a published policy that states the SHA-256 of the genesis file. */
+/** Tests that the row for accreditation criterion D1.7 mentions a published TAA policy that states the SHA-256 of the genesis file. */
 
 import test from 'ava';
 import { withPublishedPolicy } from '#operations/auditor/published-policy.js';

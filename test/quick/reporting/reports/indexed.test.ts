@@ -1,4 +1,4 @@
-/** The history of a node gives the same report as reading the whole log, wherever its stretches end. */
+/** Tests that a node's history index gives the same monthly report as reading the whole log, wherever the index's files begin and end. */
 
 import test from 'ava';
 import { queryAudits } from '#reporting/history/past-audits.js';

@@ -1,4 +1,4 @@
-/** The daily NTP summaries: what apply accepts, and what a monthly report makes of them. */
+/** Tests the daily summaries of NTP service: which ones the state machine accepts, and how a monthly report adds them up. */
 
 import test from 'ava';
 import type { NtpSummary } from '#state-machine/ntp.js';

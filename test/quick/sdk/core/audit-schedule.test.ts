@@ -1,4 +1,4 @@
-/** How long an outcome is waited for before the audit is taken to another node. */
+/** Tests when the SDK schedules audits, and how long it waits for an audit's outcome before it tries another node. */
 
 import test from 'ava';
 import { AuditSchedule } from '#sdk/core/audit-schedule.js';

@@ -1,4 +1,4 @@
-/** What a TSA reports depends on what the cluster's state machine takes. */
+/** Tests that a TSA sends only the reports that the cluster's state machine version accepts. */
 
 import test from 'ava';
 import { HOUR, taiNs } from '#base/time/types.js';

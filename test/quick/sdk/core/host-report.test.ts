@@ -1,4 +1,4 @@
-/** What a TSA says about a wrong clock of its own: the report with its readings, and the fault after a pause of its machine. */
+/** Tests how a TSA reports that its own clock is wrong: in the report that accompanies its readings, and as a fault after its machine was paused. */
 
 import test from 'ava';
 import { hostReportOfReadings } from '#evidence/host-report.js';

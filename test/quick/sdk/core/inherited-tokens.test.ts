@@ -1,4 +1,4 @@
-/** What a program reports about the tokens that its killed predecessor left in the journal. */
+/** Tests what the SDK reports about tokens that an earlier, killed process left in the on-disk queue of tokens to be recorded. */
 
 import test from 'ava';
 import { DisciplinedClock } from '#sdk/core/disciplined-clock.js';

@@ -1,4 +1,4 @@
-/** The interlock, one row for each way in which it must close, and what it takes to open it again. */
+/** Tests the interlock, with one case for each reason to close, and the conditions under which the interlock opens again. */
 
 import test from 'ava';
 import { Interlock, InterlockClosedError } from '#sdk/core/interlock.js';

@@ -1,4 +1,4 @@
-/** What a TSA concludes from its receipts and from the nodes' consistency proofs, which a naive Merkle tree makes. */
+/** Tests how a TSA detects a rewritten audit log from its receipts and the nodes' consistency proofs. A naive Merkle tree makes the proofs. */
 
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The TSA's own clock, compared with distributed time between two audits. */
+/** Tests how the SDK compares the TSA's own clock with the time that the nodes distribute, between two audits. */
 
 import test from 'ava';
 import { durNs } from '#base/time/types.js';

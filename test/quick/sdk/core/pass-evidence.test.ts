@@ -1,4 +1,4 @@
-/** The receipt of a pass: verified, then stored, and only then does the interlock open. */
+/** Tests that the interlock opens only after the receipt of a passed audit has been verified and then stored. */
 
 import test from 'ava';
 import { CertificateQueue, MAX_QUEUED_CERTIFICATES } from '#sdk/core/certificate-queue.js';

@@ -1,4 +1,4 @@
-/** Stop orders: in effect at once, on disk before they are acknowledged, and lifted only by a node that knows. */
+/** Tests that the SDK obeys a stop order at once, stores the stop before acknowledging it, and lifts it only when a node knows of its release. */
 
 import test from 'ava';
 import { NS_PER_MS } from '#base/time/types.js';

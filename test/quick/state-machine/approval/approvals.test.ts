@@ -1,4 +1,4 @@
-/** Orders that take more than one signature: who may give it, what ends them, and what an order does that had to wait. */
+/** Tests orders that need several signatures: who may approve them, what cancels a waiting order, and its effect once it is approved. */
 
 import test from 'ava';
 import type { Approvals } from '#state-machine/model.js';

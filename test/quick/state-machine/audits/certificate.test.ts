@@ -1,4 +1,4 @@
-/** The whole pipeline with real keys: genesis, measurement, ECDSA signature, CMS, and verification by a stranger. */
+/** Tests the making of an audit certificate with real keys: genesis, measurement, ECDSA signature, CMS, and verification by a third party. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { statementOf, type Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** The evidence for the clock that measured: stated in certificates, and checked by apply. */
+/** Tests the evidence that the measuring node's own clock was right, which audit certificates state and the state machine checks. */
 
 import test from 'ava';
 import type { Audit } from '#state-machine/model.js';

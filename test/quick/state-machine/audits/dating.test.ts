@@ -1,4 +1,4 @@
-/** Whether a node can choose the date of what it measures. */
+/** Tests that a node cannot date a measurement ahead of cluster time, while honest measurements are still accepted. */
 
 import test from 'ava';
 import type { MeasurementFacts } from '#state-machine/model.js';

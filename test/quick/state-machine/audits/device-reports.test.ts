@@ -1,4 +1,4 @@
-/** What a device reports about its tokens and units: what is recorded, and what neither it nor a node can make of it. */
+/** Tests a device's reports about its tokens and units: which reports are recorded, and that neither the device nor a node can abuse them. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

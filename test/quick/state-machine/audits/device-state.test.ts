@@ -1,4 +1,4 @@
-/** What each measurement says of its device from version 6 on, and the orders that it counts. */
+/** Tests the device's state that each measurement records from state machine version 6 on, including the count of stops and other restrictions. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** What a device states about its checks, and about tokens that it withheld. */
+/** Tests how the state machine records a device's statements about the checks that its tokens pass, and about the tokens that it withheld. */
 
 import test from 'ava';
 import { interlockIn } from '#evidence/interlock-report.js';

@@ -1,4 +1,4 @@
-/** A person's stop order that a node acted on before anybody could commit it: recorded late, once, and never brought again. */
+/** Tests that a stop order which a node enforced before it could be committed is recorded late, exactly once, and cannot be replayed. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The life of an audit as the state machine sees it: exactly-once, in order, one outcome each. */
+/** Tests the steps of an audit in the state machine: each step applies exactly once and in order, and each audit has one outcome. */
 
 import test from 'ava';
 import type { Happened } from '#state-machine/commands/commands.js';

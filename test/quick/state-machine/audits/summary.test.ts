@@ -1,4 +1,4 @@
-/** From version 8 on, the state keeps only summaries of finished audits, and answers as it did with whole ones. */
+/** Tests that, from state machine version 8 on, the state keeps only summaries of finished audits, and behaves as it did with the full audits. */
 
 import test from 'ava';
 import { isWhole } from '#state-machine/audits/summary.js';

@@ -1,4 +1,4 @@
-/** Which tokens apply accepts at versions 7 and 8, in audits and as anchors. */
+/** Tests which time-stamp tokens state machine versions 7 and 8 accept, in audits and as anchors. */
 
 import { sign } from 'node:crypto';
 import test from 'ava';

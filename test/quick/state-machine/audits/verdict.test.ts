@@ -1,4 +1,4 @@
-/** The judgement: the rule at its edges as a table, every doubt as a table, and random measurements against a naive model. */
+/** Tests the verdict of an audit: a table of offsets near the limit, a table of the reasons for "inconclusive", and random cases against a naive model. */
 
 import test from 'ava';
 import type { AuditSample, AuditVerdict, MeasurementFacts } from '#state-machine/model.js';

@@ -1,4 +1,4 @@
-/** The register in a snapshot: nothing is lost, nothing is done twice, and only what was written is read. */
+/** Tests that the register round-trips through a state snapshot, is decoded and encoded only when needed, and that malformed rows are refused. */
 
 import test from 'ava';
 import { packEntries, unpackEntries } from '#state-machine/entries/entry-rows.js';

@@ -1,4 +1,4 @@
-/** Backups on record. */
+/** Tests how the state machine records the backups that nodes report. */
 
 import test from 'ava';
 import { restoreStateMachine } from '#state-machine/state-machine.js';

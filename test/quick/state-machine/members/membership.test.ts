@@ -1,4 +1,4 @@
-/** Members that come and go: what an administrator orders, what consensus makes of it, and what checkpoints attest. */
+/** Tests adding and removing members: the administrator's order, the resulting Raft membership change, and its attestation by a checkpoint. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';

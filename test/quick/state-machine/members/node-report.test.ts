@@ -1,4 +1,4 @@
-/** What a node says of itself once a day. */
+/** Tests how the state machine records each node's daily report about itself. */
 
 import test from 'ava';
 import { MAX_LISTED, readNodeReport, type NodeReport } from '#state-machine/members/node-report.js';

@@ -1,4 +1,4 @@
-/** Which faults put a whole outage of the reference in doubt, and which keep the ten minutes. */
+/** Tests which faults of a node's clock propose a doubt about a whole outage of the reference, and which put only the last ten minutes in doubt. */
 
 import test from 'ava';
 import { confirmationLines } from '../../../../cmd/taactl/commands/cert/confirmation-text.js';

@@ -1,4 +1,4 @@
-/** People who are appointed, suspended, restored, and get new keys; and whose word a verifier takes afterwards. */
+/** Tests how people are appointed, suspended, restored and given new keys, and whose signatures a verifier accepts afterwards. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';

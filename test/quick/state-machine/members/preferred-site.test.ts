@@ -1,4 +1,4 @@
-/** The order that says at which site the leader should be. What consensus makes of it: test/medium/node/core/membership/preferred-site.test.ts. */
+/** Tests the order that names the preferred site for the leader. test/medium/node/core/membership/preferred-site.test.ts tests its effect on Raft. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** New issuing keys of nodes, and keys that never come back. */
+/** Tests the replacement of the keys with which nodes sign audit certificates, and that a replaced or stolen key cannot be registered again. */
 
 import test from 'ava';
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** A person signs with a card, and connects with another key. */
+/** Tests that a person who signs orders with a smart card can register a separate key for TLS connections. */
 
 import test from 'ava';
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** The state machine version: what raises it, and what a program does that does not know the one in force. */
+/** Tests how the state machine version is raised, and how a release behaves that does not know the version in force. */
 
 import test from 'ava';
 import { StateMachineError } from '#state-machine/errors.js';

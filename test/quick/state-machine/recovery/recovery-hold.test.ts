@@ -1,4 +1,4 @@
-/** A recovery never loosens anything: what apply does at a recovery from version 7 on, and what an auditor demands of it. */
+/** Tests that, from state machine version 7 on, a recovery puts every device on hold so that no restriction is lost, and that an auditor checks this. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

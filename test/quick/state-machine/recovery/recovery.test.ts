@@ -1,4 +1,4 @@
-/** The majority is lost for good: what allows one member to go on alone, what it makes of the cluster, and what a verifier sees of it. */
+/** Tests the recovery after most members are lost for good: when one member may continue alone, the cluster's state afterwards, and what a verifier sees. */
 
 import test from 'ava';
 import { followMembership, membershipTrust } from '#evidence/members/membership-chain.js';

@@ -1,4 +1,4 @@
-/** Files that cannot become documents: each is refused with its cause before it is sent. */
+/** Tests that a file which cannot become a document of the register is refused, with the cause, before it is uploaded. */
 
 import { appendFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The table of kinds, and the lists that people import. */
+/** Tests the table of the kinds of register entries, and how entries of those kinds satisfy the accreditation criteria. */
 
 import test from 'ava';
 import { entryOf } from '#state-machine/register/entry-list.js';

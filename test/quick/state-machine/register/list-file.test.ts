@@ -1,4 +1,4 @@
-/** Lists of entries as people write them: what cannot be read in one way only is refused with its line. */
+/** Tests the import of lists of register entries as people write them. An ambiguous value is refused with its line. */
 
 import test from 'ava';
 import {

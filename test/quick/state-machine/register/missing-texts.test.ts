@@ -1,4 +1,4 @@
-/** An entry is changed through a node that does not have its texts yet. */
+/** Tests changing a register entry through a node that has not yet received the entry's title and note. */
 
 import test from 'ava';
 import { withTexts } from '#operations/operator/register/entries.js';

@@ -1,4 +1,4 @@
-/** Tables and days as people and spreadsheets write them: the same result, or a message that names the cause. */
+/** Tests that tables and dates, however people and spreadsheets write them, give the same result or a message that names the cause. */
 
 import test from 'ava';
 import { dayText, readDay } from '#platform/files/written-day.js';

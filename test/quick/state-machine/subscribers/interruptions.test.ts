@@ -1,4 +1,4 @@
-/** Interruptions of the service: announced, begun and ended by the time of the log, and no way around the notice but an emergency. */
+/** Tests interruptions of the service: they are announced, begin and end by cluster time, and can skip the advance notice only in an emergency. */
 
 import test from 'ava';
 import { RecordChecks } from '#operations/auditor/checks/record-checks.js';

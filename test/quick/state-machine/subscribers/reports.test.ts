@@ -1,4 +1,4 @@
-/** Reports on record: who makes, confirms, disputes and corrects them, and that no month has two of one number. */
+/** Tests monthly reports in the state machine: who makes, confirms, disputes and corrects them, and that each report of a month has a unique number. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

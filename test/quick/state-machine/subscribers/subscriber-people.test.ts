@@ -1,4 +1,4 @@
-/** The people of subscribers: registered like others, and without any say. */
+/** Tests that a subscriber's staff are registered like other people, but cannot give or approve orders. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

@@ -1,4 +1,4 @@
-/** What the subscriber of a TSA without interlock is told, and when. */
+/** Tests which notices the subscriber of a TSA that is audited by token gets, and when. */
 
 import test from 'ava';
 import { messageOf } from '#reporting/notices/index.js';

@@ -1,4 +1,4 @@
-/** The judgement of an audit by token, as a table. The limit is 500 ms. */
+/** Tests the verdict of an audit by token with a table of cases. The limit is 500 ms. */
 
 import test from 'ava';
 import type { VerdictCriteria } from '#state-machine/audits/verdict.js';

@@ -1,4 +1,7 @@
-/** A contradiction puts a whole outage in doubt, so no single packet and no single server may cause one. */
+/**
+ * Tests that neither one packet nor one server address can show a clock to have been wrong in an outage of the reference, because that verdict
+ * puts the whole outage in doubt.
+ */
 
 import test from 'ava';
 import { boundFromSample } from '#clock/core/bound.js';

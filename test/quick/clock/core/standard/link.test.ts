@@ -1,4 +1,4 @@
-/** What measurements against the reference prove about the rate of a frequency standard. */
+/** Tests the bound on the rate error of a frequency standard that measurements against the reference prove. */
 
 import test from 'ava';
 import {

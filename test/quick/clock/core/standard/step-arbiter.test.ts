@@ -1,4 +1,7 @@
-/** The other voters tell whether the standard or the host's oscillator has jumped, whatever the rates of all the crystals are. */
+/**
+ * Tests that comparisons with the other voting nodes show whether the frequency standard or the host's oscillator has jumped, whatever the
+ * frequency errors of the nodes' oscillators are.
+ */
 
 import test from 'ava';
 import type { Bound } from '#clock/core/bound.js';

@@ -1,4 +1,4 @@
-/** What a device that the evidence does not name means for the answer about one device. */
+/** Tests how the answer about one device changes if the token may come from another device that the evidence does not name. */
 
 import test from 'ava';
 import type { DeviceFacts } from '#evidence/moment/rules/device.js';

@@ -1,4 +1,4 @@
-/** When a partner's interlock counts as closed during the period from −2 s to +3 s. */
+/** Tests when the interlock of another device in the group counts as closed throughout a moment whose uncertainty spans −2 s to +3 s. */
 
 import test from 'ava';
 import type { Evidence } from '#evidence/moment/evidence.js';

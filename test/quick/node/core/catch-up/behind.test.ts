@@ -1,4 +1,4 @@
-/** A node that lacks something asks its peers until it has it: what it asks for, on virtual time, and peers as a test wants them. */
+/** Tests which requests a node with missing log entries or records sends to its peers until it has caught up. Time is virtual, and the peers are stubs. */
 
 import test from 'ava';
 import { fillStart } from '#audit/fill.js';

@@ -1,4 +1,4 @@
-/** How fast a node pulls what it lacks: serving clients comes first. */
+/** Tests the rate limit on the data that a lagging node fetches from its peers, which keeps capacity free for serving clients. */
 
 import test from 'ava';
 import { BulkRequest } from '#node/core/catch-up/bulk-request.js';

@@ -1,4 +1,4 @@
-/** How documents reach every node: three of them on virtual time, each with a store of its own. */
+/** Tests how the documents of the register are replicated, with three nodes on virtual time that each have their own store. */
 
 import test from 'ava';
 import { RegisterState } from '#state-machine/entries/register-state.js';

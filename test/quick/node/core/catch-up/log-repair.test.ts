@@ -1,4 +1,4 @@
-/** What the repair of a damaged log may change in the part that is left. */
+/** Tests which of the surviving entries, and which vote, the repair of a damaged Raft log may change. */
 
 import test from 'ava';
 import type { StoredLog } from '#raft/storage.js';

@@ -1,4 +1,4 @@
-/** What a transfer keeps and what it forgets when it turns to the next peer. */
+/** Tests which state a lagging node's download keeps, and which it discards, when the node switches to another peer. */
 
 import test from 'ava';
 import { BulkRequest, PULL_RATE } from '#node/core/catch-up/bulk-request.js';

@@ -1,4 +1,4 @@
-/** A backup or a restore trusts a snapshot only because a published record names its digest. */
+/** Tests that a backup or a restore trusts a snapshot of the replicated state only if a published record names the snapshot's digest. */
 
 import test from 'ava';
 import type { RecordedState } from '#audit/kept-snapshot.js';

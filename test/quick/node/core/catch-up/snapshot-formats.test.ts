@@ -1,4 +1,4 @@
-/** Snapshots and the messages around them: the golden ones read back, nothing else is taken for one. */
+/** Tests the formats of state snapshots and of the messages that transfer them: the golden files are read back, and malformed data is refused. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** A snapshot is believed for its proof alone: each part of the proof, and what happens when just that part is wrong. */
+/** Tests that a node accepts a peer's state snapshot only with a valid proof, by making each part of the proof wrong in turn. */
 
 import test from 'ava';
 import { Ledger } from '#audit/ledger.js';

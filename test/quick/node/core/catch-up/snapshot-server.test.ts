@@ -1,4 +1,4 @@
-/** What a node gives to those whose log or ledger lacks something. */
+/** Tests how a node serves Raft entries, state snapshots and records to peers that are catching up. */
 
 import test from 'ava';
 import { Ledger } from '#audit/ledger.js';

@@ -1,4 +1,4 @@
-/** What a node may say of its clock depends on the version of the state machine that is in force. */
+/** Tests that the anomalies of its clock which a node may record depend on the state machine version in force. */
 
 import test from 'ava';
 import type { NodeCommand as Statement } from '#state-machine/commands/node-commands.js';

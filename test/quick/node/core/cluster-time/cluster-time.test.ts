@@ -1,4 +1,4 @@
-/** What a leader may stamp entries with: deadlines are judged by it, so that one wrong clock must not bring them about. */
+/** Tests which cluster time a leader may write into log entries. Deadlines depend on that time, so one wrong clock must not make them expire early. */
 
 import test from 'ava';
 import { ClusterTime, decodeClockGossip, encodeClockGossip } from '#node/core/cluster-time/cluster-time.js';

@@ -1,4 +1,4 @@
-/** When something happened is told by what the clock knew before it lost its ground. */
+/** Tests that a clock fault is dated from the clock's last valid reading before the disruption. */
 
 import test from 'ava';
 import { LastKnownTime } from '#node/core/cluster-time/last-known.js';

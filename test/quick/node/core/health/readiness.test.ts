@@ -1,4 +1,4 @@
-/** What a learner must be before it votes, and a voter before leadership is handed to it. */
+/** Tests the conditions that a standby must meet before it votes, and that a voter must meet before leadership is transferred to it. */
 
 import test from 'ava';
 import { isReady, type ReadinessFacts } from '#node/core/health/readiness.js';

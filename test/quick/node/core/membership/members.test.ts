@@ -1,4 +1,4 @@
-/** The keeper of the members: what it makes of what is ordered, and when a node believes that it is none any more. */
+/** Tests how a node carries out ordered changes of the membership, and when the node concludes that it is no longer a member. */
 
 import test from 'ava';
 import { MembershipReconciler, type Participants } from '#node/core/membership/reconciler.js';

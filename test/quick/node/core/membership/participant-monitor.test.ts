@@ -1,4 +1,4 @@
-/** What only a leader sees of the other participants reaches the operator: in the journal once, in the status while it lasts. */
+/** Tests that faults of other members which only the leader can see are logged once, and are shown in the status while they last. */
 
 import test from 'ava';
 import { ParticipantMonitor } from '#node/core/membership/participant-monitor.js';

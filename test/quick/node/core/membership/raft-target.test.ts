@@ -1,4 +1,4 @@
-/** From ordered members to the next step of consensus: each state that a leader may find has one answer. */
+/** Tests how the leader derives the next Raft membership change from the ordered members, in each state that a new leader may find. */
 import type { MembershipOrder } from '#evidence/members/membership-orders.js';
 import test from 'ava';
 import {

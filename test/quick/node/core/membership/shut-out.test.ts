@@ -1,4 +1,4 @@
-/** Whoever comes with a stolen TLS key is no peer, and the node is one again once it has another key. */
+/** Tests that a member's stolen TLS key is no longer accepted from a peer, and that the member is accepted again with a new key. */
 
 import test from 'ava';
 import { PeerAdmission } from '#rpc/peers/admission.js';

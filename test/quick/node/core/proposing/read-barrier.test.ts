@@ -1,4 +1,4 @@
-/** How long a read waits, on whole nodes with virtual time. */
+/** Tests how long a read waits for Raft to confirm that the node's state is current, on whole nodes with virtual time. */
 
 import test from 'ava';
 import type { NodeCore } from '#node/core/node.js';

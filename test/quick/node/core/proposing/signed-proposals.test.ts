@@ -1,4 +1,4 @@
-/** What a node says in its own name: alone and at once, or together with what was said meanwhile. */
+/** Tests when a node signs and proposes a node command at once, and when it batches several commands under one signature. */
 
 import test from 'ava';
 import { decodeSignedCommand, decodeSignedBatch } from '#state-machine/commands/node-signature.js';

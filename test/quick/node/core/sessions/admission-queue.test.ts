@@ -1,4 +1,4 @@
-/** Which clients are let in when all come at once, in virtual time. */
+/** Tests the queue in which a node admits clients when many connect at once, in virtual time. */
 
 import test from 'ava';
 import { AdmissionQueue, type AdmissionLimits } from '#node/core/sessions/admission-queue.js';

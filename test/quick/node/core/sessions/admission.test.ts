@@ -1,4 +1,4 @@
-/** Whom a node lets in, which replicated state decides at the moment of asking, and when its clock may measure. */
+/** Tests which people and devices a node admits, according to the current replicated state, and when the node's clock may be used for audits. */
 
 import test from 'ava';
 import { taiNs, type ClockReading } from '#base/time/types.js';

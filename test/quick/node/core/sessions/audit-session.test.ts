@@ -1,4 +1,4 @@
-/** The node's side of a session, alone: what it says when the world changes under a measurement, or under the client. */
+/** Tests the node's side of an audit session in isolation, such as its replies when its clock or the device's state changes during a measurement. */
 import test from 'ava';
 import type { Audit, Device } from '#state-machine/model.js';
 import { AuditSession } from '#node/core/sessions/audit-session.js';

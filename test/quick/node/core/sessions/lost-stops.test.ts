@@ -1,4 +1,4 @@
-/** What a node that knows of no recovery does about the stop that a device reports. */
+/** Tests how a node that knows of no recovery handles a device that reports a stop of which the log has no record. */
 
 import test from 'ava';
 import { LedgerError } from '#audit/errors.js';

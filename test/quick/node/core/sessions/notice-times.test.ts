@@ -1,4 +1,4 @@
-/** A notice whose cluster time stood still says so in one added line. */
+/** Tests that a notice about an event during frozen cluster time gets an added line which says that the stated time is uncertain. */
 
 import test from 'ava';
 import { LedgerError } from '#audit/errors.js';

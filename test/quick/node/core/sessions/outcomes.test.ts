@@ -1,4 +1,4 @@
-/** When a client is told of an audit. */
+/** Tests when a node sends a client the outcome of an audit, such as after the client has switched nodes. */
 
 import test from 'ava';
 import type { Audit } from '#state-machine/model.js';

@@ -1,4 +1,4 @@
-/** Notices that go with the session of a client. */
+/** Tests the notices that a node sends to a client through its session, and their acknowledgement. */
 
 import test from 'ava';
 import { SessionNotices } from '#node/core/sessions/session-notices.js';

@@ -1,4 +1,7 @@
-/** What a node tells a device: its units, by which the agent decides whether today's tokens would get a Yes, and the end of its service. */
+/**
+ * Tests that a node announces to a device its registered units and the end of its service. From the units, the agent decides whether today's
+ * tokens would get a Yes.
+ */
 
 import test from 'ava';
 import { equalBytes } from '#base/bytes.js';

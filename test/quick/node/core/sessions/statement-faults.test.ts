@@ -1,4 +1,4 @@
-/** What the developer of a client is told about each mistake in a signed statement. */
+/** Tests the error message that a client gets for each mistake in its signed readings or acknowledgements. */
 
 import { generateKeyPairSync, sign } from 'node:crypto';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** A node's view of a token that the test answers by hand. */
+/** Tests how a node supervises a PKCS#11 token that is slow, hangs or signs wrongly. The test supplies the token's responses. */
 
 import test from 'ava';
 import { SupervisedSigner } from '#node/core/signing/supervised-signer.js';

@@ -1,4 +1,4 @@
-/** When a node puts the certificates of its callers on record. */
+/** Tests when a node records the TLS certificates of its callers in the log, so that their expiry can be tracked. */
 
 import test, { type ExecutionContext } from 'ava';
 import type { TlsCertificateReport } from '#state-machine/expiry/commands.js';

@@ -1,4 +1,4 @@
-/** The file calls of a backup block their thread. In a running node, that thread sends the heartbeats. */
+/** Tests that a running node never writes a backup itself, because a backup's blocking file calls would stall the thread that sends Raft heartbeats. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

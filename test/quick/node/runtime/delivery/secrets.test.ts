@@ -1,4 +1,4 @@
-/** The account of the mail server, as editors save its file. */
+/** Tests reading the file with the password for the mail server, in the encodings in which editors save it. */
 
 import test from 'ava';
 import { readAccount } from '#node/runtime/delivery/secrets.js';

@@ -1,4 +1,4 @@
-/** Whether a node starts with its certificate on the days after one of the chain has ended. */
+/** Tests whether a node still starts after a certificate in its chain has expired. */
 
 import { createPrivateKey } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A node gets a new issuing key while it runs, whatever happens to the files in between. */
+/** Tests that a running node switches to a new key for signing audit certificates, even if it is killed between any two file operations. */
 
 import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A disk that fills is told of in time, with what to do. */
+/** Tests that a node warns early of a disk that is filling up, and says what to do. */
 
 import { tmpdir } from 'node:os';
 import test from 'ava';

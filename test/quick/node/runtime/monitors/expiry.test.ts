@@ -1,4 +1,4 @@
-/** The daily job that logs what expires. */
+/** Tests the daily job that logs upcoming expiries, such as those of certificates. */
 
 import { mock } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';

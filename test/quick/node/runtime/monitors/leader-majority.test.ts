@@ -1,4 +1,4 @@
-/** A leader whose large messages are lost on some links can commit only if the other links still give it a majority. */
+/** Tests that a leader whose large messages are lost on some links counts as able to commit only if the other links reach a majority of the voters. */
 
 import test from 'ava';
 import type { LinkMonitor } from '#node/runtime/monitors/links.js';

@@ -1,4 +1,4 @@
-/** Three link monitors on a network whose links pass everything, only small messages, or nothing. */
+/** Tests how three nodes detect and report faults of the links between them, where a link passes everything, only small messages, or nothing. */
 
 import test, { type ExecutionContext } from 'ava';
 import { LinkMonitor } from '#node/runtime/monitors/links.js';

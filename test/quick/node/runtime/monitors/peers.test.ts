@@ -1,4 +1,4 @@
-/** Two members that do not reach each other are told of while a third still leads both. */
+/** Tests that a node reports a peer that it cannot reach, even while a third node still leads both. */
 
 import test from 'ava';
 import { PeerMonitor } from '#node/runtime/monitors/peers.js';

@@ -1,4 +1,4 @@
-/** Which devices a node names as filling the ledger, on virtual time. The policy has one audit a minute. */
+/** Tests which devices a node reports for flooding the ledger with records, on virtual time. The policy has one audit a minute. */
 
 import test, { type ExecutionContext } from 'ava';
 import { encode, type CborObject } from '#base/cbor.js';

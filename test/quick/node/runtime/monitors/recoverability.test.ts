@@ -1,4 +1,4 @@
-/** The warnings about too few copies of log keys name only the copies that can sign a recovery. */
+/** Tests that the warnings about too few backup copies of the nodes' log-signing keys name only the copies that can sign a recovery. */
 
 import test from 'ava';
 import { tooFewCopiesWarning } from '#node/runtime/backup/keys.js';

@@ -1,4 +1,4 @@
-/** Linux shares the processors among sessions first: what the unit's `Nice` is worth there. */
+/** Tests that a node passes the `Nice` value of its systemd unit on to its scheduling group, because Linux first divides processor time among groups. */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

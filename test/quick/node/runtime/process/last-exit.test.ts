@@ -1,4 +1,4 @@
-/** What a start can say of how the process before it ended. */
+/** Tests how a starting node learns whether its previous process stopped cleanly, failed or was killed. */
 
 import fs, { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

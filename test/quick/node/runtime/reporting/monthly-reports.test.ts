@@ -1,4 +1,4 @@
-/** What a node does when it cannot make or confirm a report at once. The next node would begin only after ten minutes. */
+/** Tests how a node retries when it cannot make or confirm a monthly report at once. Another node would take over only after ten minutes. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** What the daily report of a node is gathered from. */
+/** Tests how a node gathers the facts for its daily report, such as packages, open ports and clock comparisons. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';

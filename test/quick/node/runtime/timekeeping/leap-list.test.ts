@@ -1,4 +1,4 @@
-/** The node's leap-seconds.list follows the log, and survives a restart. */
+/** Tests that a node's copy of leap-seconds.list follows the list that is approved in the log, and survives a restart. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** What the clock finds becomes a record; what somebody has to act on is in the journal as well. */
+/** Tests that the findings of a node's clock become records, and that those which need an operator also reach the systemd journal. */
 
 import test from 'ava';
 import type { AnomalyEvent, ClockEvent, ClockService, PolicyLimits } from '#clock/index.js';

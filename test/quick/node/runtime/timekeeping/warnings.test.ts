@@ -1,4 +1,4 @@
-/** What an operator learns of the node's clocks in `taactl status` and the journal, before it costs anything. */
+/** Tests the early warnings about a node's clocks that an operator gets in `taactl status` and the systemd journal. */
 
 import test from 'ava';
 import type { AnomalyEvent, ClockService, ClockStatus } from '#clock/index.js';

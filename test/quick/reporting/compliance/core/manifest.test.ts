@@ -1,4 +1,4 @@
-/** The manifest of an export says where one byte has changed. */
+/** Tests that the manifest of a compliance export locates a single changed byte. */
 
 import test from 'ava';
 import { changeIn, encodeManifest, readManifest, summaryOf } from '#reporting/compliance/core/manifest.js';

@@ -1,4 +1,4 @@
-/** Questions that are asked in a cheap way first: the answer is that of the plain way, and usually nothing more is asked. */
+/** Tests that the compliance table's shortcuts for finding past records give the same result as a full search, usually without a further query. */
 
 import test from 'ava';
 import { encode } from '#base/cbor.js';

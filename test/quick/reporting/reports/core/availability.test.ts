@@ -1,4 +1,4 @@
-/** The periods without service against a naive model, and their number for a device that flaps. */
+/** Tests a monthly report's periods without service against a naive model, and their count for a device that keeps failing and recovering. */
 
 import test from 'ava';
 import { encode } from '#base/cbor.js';

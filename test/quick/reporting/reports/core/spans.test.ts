@@ -1,4 +1,4 @@
-/** Sets of spans behave like sets of whole numbers. */
+/** Tests that adding and subtracting sets of time spans gives the same results as with sets of whole numbers. */
 
 import test from 'ava';
 import { addSpan, subtractSpans } from '#reporting/reports/core/spans.js';

@@ -1,4 +1,4 @@
-/** The dossier calls an incident a drill only by the proof that monthly reports use. */
+/** Tests that the dossier for the accreditation examiner calls an incident a drill only on the same proof that monthly reports require. */
 
 import test from 'ava';
 import type { Language } from '#base/language.js';
