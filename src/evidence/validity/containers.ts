@@ -9,12 +9,17 @@ import { readValidationData, type ValidationData } from './validation-data.js';
 
 const CONSTRUCTED = 0x20;
 const SEGMENTED_OCTETS = Tag.octetString | CONSTRUCTED;
+/** Its signature alone is longer. Most elements of a token are shorter, and need no search. */
+const MIN_ITEM_BYTES = 64;
 
 /** The first tags of a certificate, a CRL or a basic OCSP response, and those of a whole OCSP response. */
 const shapes = [
   [Tag.sequence, Tag.sequence, Tag.bitString],
   [Tag.enumerated, context(0, true)],
 ];
+
+const mayHoldItems = ({ tag, content }: BerElement): boolean =>
+  (tag & CONSTRUCTED) !== 0 && tag !== SEGMENTED_OCTETS && content.length >= MIN_ITEM_BYTES;
 
 /** @throws DerError */
 function isItem({ tag, content }: BerElement): boolean {
@@ -36,9 +41,10 @@ export function itemsInCms(bytes: Uint8Array): readonly Uint8Array[] {
   const search = (elements: Uint8Array, depth: number): void => {
     for (let at = 0; at < elements.length;) {
       const element = berElementAt(elements, at);
-      const mayHoldItems = (element.tag & CONSTRUCTED) !== 0 && element.tag !== SEGMENTED_OCTETS;
-      if (isItem(element)) items.push(elements.subarray(at, element.end));
-      else if (mayHoldItems && depth < MAX_BER_DEPTH) search(element.content, depth + 1);
+      if (mayHoldItems(element)) {
+        if (isItem(element)) items.push(elements.subarray(at, element.end));
+        else if (depth < MAX_BER_DEPTH) search(element.content, depth + 1);
+      }
       at = element.end;
     }
   };
