@@ -4,6 +4,7 @@ Prints one line of JSON for each moment: whether the clock was vouched for, whet
 is settled, and the answer. For a token it prints the answer, its basis and the number of a known wrong clock's
 doubt, and also takes a proof file. If two doubts files contradict each other, `contradiction` names the doubt.
 A provisional answer has `overdue` if the doubts are missing, the evidence is too old, or the TAA has closed and the token has no record.
+It does not judge which document a token is for, or whether the certificate of the TSA was revoked.
 Exit status: 0 answered, 4 refused, 2 a wrong argument.
 """
 

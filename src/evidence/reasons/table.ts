@@ -544,7 +544,7 @@ export const reasonTable = {
   REVOCATION_UNKNOWN: cause<Signer>(),
   /** A current CRL was to be fetched, and could not be had. */
   CRL_NOT_FETCHED: cause<Signer>(),
-  /** A CRL that the reader has named lists the certificate, and cannot be verified without the certificate of its CA. */
+  /** A CRL or an OCSP response that the reader has named lists the certificate, and cannot be verified without the certificate of its CA. */
   CA_CERTIFICATE_MISSING: cause<Signer>(),
   /** The loose certificates, CRLs and OCSP responses exceed their limit, so a revocation may be among those that were not read. */
   TOO_MUCH_VALIDATION_DATA: cause(),

@@ -98,7 +98,10 @@ export const readForeignCertificate = (der: Uint8Array): ForeignCertificate | nu
 function parse(der: Uint8Array, id: string): ForeignCertificate | null {
   const unit = readUnitCertificate(der);
   if (unit === null) return null;
-  const { signed, body, algorithm } = readSigned(DerReader.whole(der, Tag.sequence));
+  const outer = DerReader.whole(der, Tag.sequence);
+  const { signed, body, algorithm } = readSigned(outer);
+  // Otherwise anybody could make any number of genuine certificates from one, and exhaust the search for a path.
+  outer.end();
   const isVersion1 = body.optional(context(0, true)) === undefined;
   body.skip(Tag.integer);
   if (!equalBytes(body.element(Tag.sequence).bytes, algorithm.bytes))

@@ -3,7 +3,7 @@
  * certificate. The revocations that it lists for its own issuer still count.
  */
 
-import { contentKey, remembering } from '#base/caches/remember.js';
+import { contentKey, remembering, rememberingEach } from '#base/caches/remember.js';
 import type { PosixSeconds } from '#base/calendar.js';
 import { context, DerReader, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
@@ -21,6 +21,8 @@ export interface Crl extends Signed {
   readonly nextUpdate: PosixSeconds | null;
   /** Reads the entries at the first call. Call it only after the signature has been verified. */
   readonly statusOf: (certificate: ForeignCertificate) => Status;
+  /** Whether it claims to revoke the certificate. This keeps no entries in memory, so it needs no signature. */
+  readonly claimsRevoked: (certificate: ForeignCertificate) => boolean;
 }
 
 /** About a million entries. */
@@ -67,7 +69,19 @@ function parse(der: Uint8Array, id: string): Crl {
     const isComplete = isUnderstood && entries.areUnderstood && covers(scope, certificate);
     return { thisUpdate, nextUpdate, revocation: revocation ?? null, isComplete };
   };
-  return { ...signed, id, issuerName, thisUpdate, nextUpdate, statusOf };
+  const claimsRevoked = rememberingEach(
+    (certificate: ForeignCertificate) =>
+      certificate.issuerName.key === issuerName.key &&
+      unlessMalformed(() => hasEntry(new DerReader(list), certificate.serial)) === true,
+  );
+  return { ...signed, id, issuerName, thisUpdate, nextUpdate, statusOf, claimsRevoked };
+}
+
+const readSerial = (entry: DerReader): bigint => paddedInteger(entry.element(Tag.integer).content);
+
+function hasEntry(list: DerReader, serial: bigint): boolean {
+  while (!list.done) if (readSerial(list.into(Tag.sequence)) === serial) return true;
+  return false;
 }
 
 interface Entries {
@@ -81,7 +95,7 @@ function readEntries(list: DerReader): Entries {
     let areUnderstood = true;
     while (!list.done) {
       const entry = list.into(Tag.sequence);
-      const serial = paddedInteger(entry.element(Tag.integer).content);
+      const serial = readSerial(entry);
       const revokedAt = readTime(entry);
       const extensions = new Extensions(entry.intoOptional(Tag.sequence));
       // From here on, an indirect CRL lists the certificates of other CAs.

@@ -9,7 +9,7 @@ import { hashNameOf, partsOf } from '../token/algorithms.js';
 import { paddedInteger, unlessMalformed } from '../token/tst-info.js';
 import { readForeignCertificate, type ForeignCertificate } from './certificate.js';
 import { Extensions, listOf, readSigned, readTime, type Signed } from './signed.js';
-import { INVALIDITY_DATE, readRevocation, type Status } from './status.js';
+import { asIncomplete, INVALIDITY_DATE, readRevocation, type Status } from './status.js';
 
 export interface OcspResponse extends Signed {
   /** Equal for equal bytes. */
@@ -18,6 +18,8 @@ export interface OcspResponse extends Signed {
   /** They are not signed. */
   readonly certificates: readonly ForeignCertificate[];
   readonly statusesOf: (certificate: ForeignCertificate, issuer: ForeignCertificate) => readonly Status[];
+  /** Whether it claims to revoke the certificate, whoever has signed it. */
+  readonly claimsRevoked: (certificate: ForeignCertificate) => boolean;
 }
 
 interface SingleResponse {
@@ -74,7 +76,9 @@ function parse(der: Uint8Array, id: string): OcspResponse {
     producedAt,
     certificates: certificates?.filter((one) => one !== null) ?? [],
     statusesOf: (certificate, issuer) =>
-      singles.filter((single) => isAbout(single, certificate, issuer)).map(({ status }) => status),
+      singles.filter((single) => isAbout(single, certificate)).map((single) => statusUnder(issuer, single)),
+    claimsRevoked: (certificate) =>
+      singles.some((single) => single.status.revocation !== null && isAbout(single, certificate)),
   };
 }
 
@@ -101,20 +105,16 @@ function readSingle(single: DerReader, isUnderstood: boolean): SingleResponse {
 }
 
 /** The hashes only select among the certificates of the CA that has signed, so SHA-1 does no harm here. */
-function isAbout(
-  single: SingleResponse,
-  certificate: ForeignCertificate,
-  issuer: ForeignCertificate,
-): boolean {
-  const { hash, serial, issuerNameHash, issuerKeyHash } = single;
-  if (hash === undefined || serial !== certificate.serial) return false;
-  const digestOf = (bytes: Uint8Array): Uint8Array => {
-    const hasher = createHasher(hash);
-    hasher.update(bytes);
-    return hasher.digest();
-  };
-  return (
-    equalBytes(issuerNameHash, digestOf(certificate.issuer)) &&
-    equalBytes(issuerKeyHash, digestOf(partsOf(issuer.spki).bits))
-  );
+function isDigestOf(bytes: Uint8Array, digest: Uint8Array, hash: HashName | undefined): boolean {
+  if (hash === undefined) return false;
+  const hasher = createHasher(hash);
+  hasher.update(bytes);
+  return equalBytes(digest, hasher.digest());
 }
+
+const isAbout = (single: SingleResponse, { serial, issuer }: ForeignCertificate): boolean =>
+  single.serial === serial && isDigestOf(issuer, single.issuerNameHash, single.hash);
+
+/** A sender can bring the CA's key in another encoding, with another hash. That must hide no revocation. */
+const statusUnder = ({ spki }: ForeignCertificate, { status, issuerKeyHash, hash }: SingleResponse): Status =>
+  isDigestOf(partsOf(spki).bits, issuerKeyHash, hash) ? status : asIncomplete(status);

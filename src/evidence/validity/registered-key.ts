@@ -8,7 +8,7 @@ import type { PosixSeconds } from '#base/calendar.js';
 import { oids } from '#base/oids.js';
 import { isValidAt, type ForeignCertificate } from './certificate.js';
 import { isCurrent, type RevokedCertificate, type StampValidator } from './stamp.js';
-import { isCompromise } from './status.js';
+import { firstLasting, isCompromise } from './status.js';
 
 export type KeyStanding =
   /** Somebody else may have the key, so the token's date says nothing. */
@@ -38,7 +38,7 @@ export function judgeRegisteredKey(
     ({ certificate, revocations }) =>
       isValidAt(certificate, signedAt) && revocations.every(({ at }) => at > signedAt),
   );
-  const revoked = all.findLast(({ at }) => at <= signedAt);
+  const revoked = firstLasting(all.filter(({ at }) => at <= signedAt).reverse());
   if (revoked !== undefined && remaining.length === 0) return { is: 'revoked', revoked };
   const isCleared = remaining.some(({ reports }) =>
     reports.some((one) => isCurrent(one, signedAt, now, now)),

@@ -10,7 +10,7 @@ import type { PosixSeconds } from '#base/calendar.js';
 import { allows, isValidAt, Usage, type ForeignCertificate } from './certificate.js';
 import { isUnforgeableKey } from './keys.js';
 import type { OcspResponse } from './ocsp.js';
-import type { Revocation, Status } from './status.js';
+import { asIncomplete, isCompromise, isHold, type Revocation, type Status } from './status.js';
 import type { ValidationData } from './validation-data.js';
 
 const OCSP_SIGNING = '1.3.6.1.5.5.7.3.9';
@@ -27,18 +27,27 @@ export interface Standing {
 export const currentUntil = ({ thisUpdate, nextUpdate }: Status): PosixSeconds =>
   nextUpdate ?? thisUpdate + UNDATED_LIFE_S;
 
-/** The CAs that have signed this certificate, as far as that can be told without any root. One for each key. */
+/** Whether any of this data lists the certificate as revoked. Nothing is verified, so anybody may have written that. */
+export const isClaimedRevoked = (certificate: ForeignCertificate, data: ValidationData): boolean =>
+  [...data.crls, ...data.responses].some((item) => item.claimsRevoked(certificate));
+
+/**
+ * The CAs that have signed this certificate, as far as that can be told without any root. One for each key. Only that key is proven, so a
+ * key usage that a sender has written beside it restricts nothing.
+ */
 export function findIssuers(
   certificate: ForeignCertificate,
   data: ValidationData,
 ): readonly ForeignCertificate[] {
-  const issuers = data.certificates.filter(
+  const carried = data.responses.flatMap(({ certificates }) => certificates);
+  const issuers = [...data.certificates, ...carried].filter(
     ({ subjectName, spki }) =>
       subjectName.key === certificate.issuerName.key &&
       isUnforgeableKey(spki) &&
       certificate.isSignedBy(spki),
   );
-  return [...new Map(issuers.map((issuer) => [contentKey(issuer.spki), issuer])).values()];
+  const byKey = new Map(issuers.map((issuer) => [contentKey(issuer.spki), issuer]));
+  return [...byKey.values()].map((issuer) => ({ ...issuer, usage: issuer.usage | Usage.cRLSign }));
 }
 
 /** @param issuer has signed the certificate, and either leads to a root or comes from `findIssuers` */
@@ -57,7 +66,8 @@ function sumUp({ notBefore, notAfter }: ForeignCertificate, statuses: readonly S
   // A CA drops a certificate from its CRL once the certificate has ended.
   const reports = statuses.filter(({ isComplete, thisUpdate }) => isComplete && thisUpdate <= notAfter);
   const hasEnded = ({ revocation, thisUpdate }: Status): boolean =>
-    revocation?.reason === 'certificateHold' &&
+    revocation !== null &&
+    isHold(revocation) &&
     reports.some((later) => later.thisUpdate > Math.max(thisUpdate, notBefore) && later.revocation === null);
   const revocations = statuses.filter((one) => !hasEnded(one)).flatMap(({ revocation }) => revocation ?? []);
   return { revocations: revocations.sort((a, b) => a.at - b.at), reports };
@@ -79,9 +89,7 @@ function statusesByIssuer(
   return [...listed, ...answered];
 }
 
-const asIncomplete = (status: Status): Status => ({ ...status, isComplete: false });
-
-/** RFC 6960 §4.2.2.2. A responder whose own standing is unknown can revoke, but clears nothing. */
+/** RFC 6960 §4.2.2.2. A responder whose own standing is unknown, or that was retired after it answered, can revoke, but clears nothing. */
 function statusesByResponder(
   response: OcspResponse,
   certificate: ForeignCertificate,
@@ -102,8 +110,8 @@ function statusesByResponder(
   );
   return responders.flatMap((responder) => {
     const { revocations, reports } = sumUp(responder, statusesByIssuer(responder, issuer, data));
-    if (revocations.length > 0) return [];
+    if (revocations.some((one) => isCompromise(one) || one.at <= producedAt)) return [];
     const isCleared = responder.needsNoCheck || reports.some((report) => currentUntil(report) >= producedAt);
-    return isCleared ? statuses : statuses.map(asIncomplete);
+    return isCleared && revocations.length === 0 ? statuses : statuses.map(asIncomplete);
   });
 }

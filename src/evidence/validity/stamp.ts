@@ -5,11 +5,12 @@
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { oids } from '#base/oids.js';
-import { isTokenOf, type TimeStampToken } from '../time-stamp-token.js';
+import type { TimeStampToken } from '../time-stamp-token.js';
+import { isSignedByUnit } from '../token/signed-by.js';
 import { allows, isSelfIssued, Usage, type ForeignCertificate } from './certificate.js';
 import { CertificateGraph, endOf, findDateFault, findPathFault, type Path, type PathFault } from './path.js';
 import { currentUntil, findIssuers, standingOf, type Standing } from './revocation.js';
-import { isCompromise, type Revocation, type Status } from './status.js';
+import { firstLasting, isCompromise, type Revocation, type Status } from './status.js';
 import { joinData, NO_DATA, type ValidationData } from './validation-data.js';
 
 export interface RevokedCertificate extends Revocation {
@@ -36,7 +37,7 @@ const ANY_PURPOSE = '2.5.29.37.0';
 
 /** The certificates that the token names, and whose key has signed it. */
 export const findSigners = (token: TimeStampToken, data: ValidationData): readonly ForeignCertificate[] =>
-  data.certificates.filter((certificate) => isTokenOf(token, certificate));
+  data.certificates.filter((certificate) => isSignedByUnit(token, certificate));
 
 const isForTimeStamping = (signer: ForeignCertificate): boolean =>
   signer.arePurposesCritical &&
@@ -122,7 +123,7 @@ export class StampValidator {
       const counts = (revocation: Revocation): boolean =>
         revocation.at <= (height === 0 && !isCompromise(revocation) ? signedAt : (existedAt ?? Infinity));
       const own = this.#standingIn(path, height)?.revocations ?? [];
-      const found = [...own, ...(height === 0 ? this.#compromisesOfKey(certificate) : [])].find(counts);
+      const found = firstLasting([...own, ...this.#compromisesOfKey(path, height)].filter(counts));
       if (found !== undefined) return { ...found, name: certificate.subjectName.label };
     }
     return null;
@@ -160,6 +161,11 @@ export class StampValidator {
   /** Whether the certificate leads to a root by its signatures, whatever its dates. */
   isCertified(certificate: ForeignCertificate): boolean {
     return this.#graph.isCertified(certificate);
+  }
+
+  /** Unlike `isCertified`, this is false for a root. */
+  hasCertifiedIssuer(certificate: ForeignCertificate): boolean {
+    return this.#graph.issuersOf(certificate).length > 0;
   }
 
   /** The CAs that have signed the certificate: those under a root, or else those whose key no forger can have made. */
@@ -200,9 +206,16 @@ export class StampValidator {
     return height === 0 && !isSelfIssued(certificate) ? this.standingOf(certificate) : null;
   }
 
-  #compromisesOfKey({ spki }: ForeignCertificate): readonly Revocation[] {
+  /**
+   * Those in the other certificates of the same key, because a thief would bring the one that is not revoked. For a CA the compromise must
+   * be stated, because CAs often withdraw a cross-certificate without a reason.
+   */
+  #compromisesOfKey(path: Path, height: number): readonly Revocation[] {
+    const certificate = path[height] as ForeignCertificate;
     return this.#graph
-      .certificatesOfKey(spki)
-      .flatMap((one) => this.standingOf(one).revocations.filter(isCompromise));
+      .certificatesOfKey(certificate.spki)
+      .filter(({ id }) => id !== certificate.id)
+      .flatMap((one) => this.standingOf(one).revocations)
+      .filter((one) => isCompromise(one) && (height === 0 || one.reason !== null));
   }
 }

@@ -36,6 +36,14 @@ export interface Status {
   readonly isComplete: boolean;
 }
 
+export const asIncomplete = (status: Status): Status => ({ ...status, isComplete: false });
+
+export const isHold = ({ reason }: Revocation): boolean => reason === 'certificateHold';
+
+/** The first of these revocations, but a hold only if there is no other kind, because a hold can end. */
+export const firstLasting = <T extends Revocation>(revocations: readonly T[]): T | undefined =>
+  revocations.find((one) => !isHold(one)) ?? revocations[0];
+
 /** Whether somebody else may have the key, and can write any date with it (RFC 3161 §4). */
 export const isCompromise = ({ reason }: Revocation): boolean =>
   reason === null || reason === 'keyCompromise' || reason === 'cACompromise' || reason === 'aACompromise';

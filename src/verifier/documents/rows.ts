@@ -92,7 +92,9 @@ export interface DocumentWarning {
     /** A signature field can do the same, and holds no signature that could be compared. */
     | 'visibleField'
     /** The key of a good stamp was reported stolen, or revoked as stolen. Only the token's record, or a later stamp, still proves its date. */
-    | 'stolenKey';
+    | 'stolenKey'
+    /** A CRL or an OCSP response among the files lists the TSA's certificate, and cannot be verified without the certificate of its CA. */
+    | 'unverifiedRevocation';
   /** Clauses without a final stop. */
   readonly text: Bilingual;
 }

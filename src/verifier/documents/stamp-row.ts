@@ -17,12 +17,8 @@ import {
 import { unitName } from '#evidence/answer/tsa-name.js';
 import { onlyAdvice, type Reason } from '#evidence/reasons/reason.js';
 import { repeatedFields } from '#evidence/reasons/repeated-fields.js';
-import {
-  carriedCertificates,
-  checkSignature,
-  isNamed,
-  type TimeStampToken,
-} from '#evidence/time-stamp-token.js';
+import { carriedCertificates, isNamed, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { checkOwnSignature } from '#evidence/token/signed-by.js';
 import { demandConfirmed, lacksConfirmation } from './confirmed.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import {
@@ -56,6 +52,8 @@ export type ClockVerdict = Partial<Omit<Verdict, 'answer'>> & {
   readonly isRevocationJudged?: true;
   /** Since when the CA holds the key to be compromised, if the token keeps its answer nevertheless. */
   readonly compromisedAt?: TaiNs;
+  /** The name of the TSA's certificate, if data that could not be verified lists it as revoked. */
+  readonly claimedRevoked?: string;
   readonly answer: NonNullable<CheckRow['clock']>;
   readonly reasons: readonly Reason[];
 };
@@ -81,14 +79,14 @@ function isUnjudged(finding: StampFinding, clock: ClockVerdict | null): boolean 
   // Otherwise a sender could fail a good document by adding any TSA's bracket for its second stamp.
   if (clock !== null && (lacksConfirmation(clock) || isUnrelated(clock))) return findFault(finding) === null;
   return (
-    isStamp(finding) && clock?.answer === 'notShown' && typeof checkSignature(finding.token, []) === 'object'
+    isStamp(finding) && clock?.answer === 'notShown' && typeof checkOwnSignature(finding.token) === 'object'
   );
 }
 
 const speaksAgainst = ({ answer }: ClockVerdict): boolean => ['altered', 'no', 'inDoubt'].includes(answer);
 
 async function withoutEvidence(token: TimeStampToken, { knowsSigner }: Judge): Promise<ClockVerdict> {
-  const signature = checkSignature(token, []);
+  const signature = checkOwnSignature(token);
   if (signature === 'wrong') return forgedToken;
   if (typeof signature === 'object')
     return { ...algorithmNotJudged(signature.notJudged), answer: 'notShown' };

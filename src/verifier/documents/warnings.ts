@@ -1,7 +1,7 @@
 /**
  * What a reader must know about a document that matches its stamp. That stamp says nothing of the time before it, so whoever edits a
  * document can have it stamped again. A warning names a sign of such an edit, or a place where the check could not look for one.
- * One further warning says that the stamp no longer proves its date by itself.
+ * Two further warnings are about the key of the stamp.
  */
 
 import type { TaiNs } from '#base/time/types.js';
@@ -33,9 +33,14 @@ export const isStampMismatch = ({ code }: Pick<Warning, 'code'>): boolean => cod
 export const stolenKey = (reportedAt: TaiNs): Warning =>
   warning('stolenKey', { code: 'STOLEN_KEY_MAY_BE_REFUSED', at: reportedAt }, { code: 'KEEP_PROOF_FILE' });
 
-/** For a token that keeps its Yes, although its key was reported stolen to a TAA, or revoked as stolen by its CA. */
-export function warningsOfKey({ theftReportedAt, compromisedAt, facts }: ClockVerdict): readonly Warning[] {
+/** For a token that keeps its Yes, although its key was reported stolen to a TAA, or is listed as revoked. */
+export function warningsOfKey(clock: ClockVerdict): readonly Warning[] {
+  const { theftReportedAt, compromisedAt, claimedRevoked, facts } = clock;
   if (theftReportedAt !== undefined) return [stolenKey(theftReportedAt)];
+  if (claimedRevoked !== undefined) {
+    const cause: Reason = { code: 'CA_CERTIFICATE_MISSING', signer: claimedRevoked };
+    return [warning('unverifiedRevocation', cause, { code: 'CHECK_WITH_CA_FILES' })];
+  }
   if (compromisedAt === undefined) return [];
   const advice: readonly Reason[] = facts?.isRecorded === true ? [{ code: 'KEEP_PROOF_FILE' }] : [];
   return [warning('stolenKey', { code: 'REVOKED_KEY_MAY_BE_REFUSED', at: compromisedAt }, ...advice)];

@@ -70,7 +70,7 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
     roots: request.roots,
     fetchCrl: request.fetchCrl,
     validationData: joinData(request.validationData ?? NO_DATA, validationData),
-    namedCrls: request.validationData?.crls ?? [],
+    namedData: request.validationData ?? NO_DATA,
     hasUnreadValidationData,
     now: Number(posixNsFromTai(request.now, builtinLeapTable) / NS_PER_S),
     taas,

@@ -38,6 +38,11 @@ export const validitySentences = {
     const time = dateText(at);
     const why = reasonText(revocation);
     const { en, ja } = certificateOf(signer);
+    if (revocation === 'certificateHold')
+      return bilingual(
+        `${en} was put on hold as of ${time.en} (${why.en}), and no later revocation list here ends that hold`,
+        `${ja}は ${time.ja}付で一時停止されており（${why.ja}）、その解除を示す新しい失効リストがありません`,
+      );
     return bilingual(
       `${en} was revoked as of ${time.en} (${why.en})`,
       `${ja}は ${time.ja}付で失効しています（${why.ja}）`,
@@ -99,8 +104,8 @@ export const validitySentences = {
   CA_CERTIFICATE_MISSING: ({ signer }) => {
     const { en, ja } = certificateOf(signer);
     return bilingual(
-      `a revocation list (CRL) that you have given names ${en}, and cannot be verified without the certificate of its CA`,
-      `指定した失効リスト（CRL）に${ja}が記載されていますが、認証局の証明書がないため検証できません`,
+      `a revocation list (CRL) or an OCSP response names ${en} as revoked, and cannot be verified without the certificate of its CA`,
+      `失効リスト（CRL）または OCSP 応答に${ja}の失効が記載されていますが、認証局の証明書がないため検証できません`,
     );
   },
   TOO_MUCH_VALIDATION_DATA: () =>

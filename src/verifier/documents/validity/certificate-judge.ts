@@ -3,8 +3,7 @@
  * step follows the evidence pools, whose answer about a token is the same for all documents.
  *
  * Invariant: the step takes a Yes away only by a revocation that the unit's own CA has signed, or while a sender may be hiding such a
- * revocation from it. It never gives a Yes. It gives Valid only if no
- * TAA has anything to say about the token.
+ * revocation from it. It never gives a Yes. It gives Valid only if no TAA has anything to say about the token.
  */
 
 import type { PosixSeconds } from '#base/calendar.js';
@@ -16,12 +15,13 @@ import { chooseNextStep } from '#evidence/answer/next-step.js';
 import type { TokenFacts } from '#evidence/answer/token-facts.js';
 import type { Verdict } from '#evidence/answer/token-verdict.js';
 import { unitName } from '#evidence/answer/tsa-name.js';
-import { hasReason, type Reason } from '#evidence/reasons/reason.js';
+import { hasReason } from '#evidence/reasons/reason.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { decodedText } from '#evidence/token/envelope.js';
 import type { ForeignCertificate } from '#evidence/validity/certificate.js';
 import { itemsInCms } from '#evidence/validity/containers.js';
 import { judgeRegisteredKey } from '#evidence/validity/registered-key.js';
+import { findIssuers, isClaimedRevoked } from '#evidence/validity/revocation.js';
 import { findSigners, StampValidator } from '#evidence/validity/stamp.js';
 import {
   hasRevocationData,
@@ -29,7 +29,6 @@ import {
   readValidationData,
   type ValidationData,
 } from '#evidence/validity/validation-data.js';
-import type { Crl } from '#evidence/validity/crl.js';
 import type { TaaEvidence } from '../combine-taas.js';
 import type { ClockVerdict } from '../stamp-row.js';
 import { isStamp, type Found, type StampFinding } from '../stamp.js';
@@ -54,8 +53,8 @@ export interface CertificateOptions {
 
 export interface CertificateContext extends CertificateOptions {
   readonly validationData: ValidationData;
-  /** Those that the reader has named, so that no sender has invented them. */
-  readonly namedCrls: readonly Crl[];
+  /** The part that the reader has named, so that no sender has invented it. */
+  readonly namedData: ValidationData;
   /** The loose files exceed their limit, so the reader's own CRL may be among those that were not read. */
   readonly hasUnreadValidationData: boolean;
   readonly now: PosixSeconds;
@@ -123,16 +122,28 @@ export class CertificateJudge {
     return { validator: new StampValidator(roots, joinData(...all)), unfetched };
   }
 
-  /** A sender can leave out the certificate of the CA, under which the reader's CRL would verify, or crowd that CRL out. */
-  #findUnreadRevocation(registered: readonly ForeignCertificate[], validator: StampValidator): Reason | null {
-    const { namedCrls, hasUnreadValidationData } = this.#context;
-    if (hasUnreadValidationData) return { code: 'TOO_MUCH_VALIDATION_DATA' };
-    const isListed = (certificate: ForeignCertificate): boolean =>
-      namedCrls
-        .filter(({ issuerName }) => issuerName.key === certificate.issuerName.key)
-        .some((crl) => crl.statusOf(certificate).revocation !== null);
-    const unit = registered.find((one) => isListed(one) && validator.issuersOf(one).length === 0);
-    return unit === undefined ? null : { code: 'CA_CERTIFICATE_MISSING', signer: unit.subjectName.label };
+  #judgeOfRegisteredKey(
+    clock: Verdict & { readonly facts: TokenFacts },
+    { seconds }: TimeStampToken,
+    covering: readonly Cover[],
+    validator: StampValidator,
+  ): ClockVerdict {
+    const { now, namedData, hasUnreadValidationData } = this.#context;
+    const registered = readValidationData(clock.facts.certificates).certificates;
+    const standing = judgeRegisteredKey(validator, registered, seconds, now);
+    const judged = withKeyStanding(clock, standing, covering);
+    if ('revoked' in standing || !isCovered(clock.answer) || clock.facts.isRecorded) return judged;
+    // A sender can crowd the reader's CRL out, or leave out the certificate of the CA, under which that CRL would verify.
+    if (hasUnreadValidationData) return withUnreadRevocation(clock, { code: 'TOO_MUCH_VALIDATION_DATA' });
+    const unverified = registered.filter(
+      (unit) => isClaimedRevoked(unit, validator.data) && !isIssuerKnown(unit, validator, namedData),
+    );
+    const named = unverified.find((unit) => isClaimedRevoked(unit, namedData));
+    if (named !== undefined)
+      return withUnreadRevocation(clock, { code: 'CA_CERTIFICATE_MISSING', signer: named.subjectName.label });
+    // Any other list may be a sender's invention, so it takes no Yes away.
+    const [listed] = unverified;
+    return listed === undefined ? judged : { ...judged, claimedRevoked: listed.subjectName.label };
   }
 
   async #judgeStamp(
@@ -143,14 +154,7 @@ export class CertificateJudge {
   ): Promise<ClockVerdict> {
     const { roots, now, isUnheard, taas } = this.#context;
     const { token } = stamp;
-    if (isOfRegisteredKey(clock)) {
-      const registered = readValidationData(clock.facts.certificates).certificates;
-      const standing = judgeRegisteredKey(validator, registered, token.seconds, now);
-      const gap = this.#findUnreadRevocation(registered, validator);
-      if (gap !== null && isCovered(clock.answer) && !clock.facts.isRecorded && !('revoked' in standing))
-        return withUnreadRevocation(clock, gap);
-      return withKeyStanding(clock, standing, covering);
-    }
+    if (isOfRegisteredKey(clock)) return this.#judgeOfRegisteredKey(clock, token, covering, validator);
     if (roots === undefined || !isUnknownToTaas(clock) || isUnheard(token)) return clock;
     const validity = validator.validate(
       token,
@@ -190,6 +194,16 @@ function readCarried(found: readonly Found[]): ValidationData {
   // The stamps of one PDF share its store.
   const around = new Set(found.flatMap(({ carried = [] }) => carried));
   return readValidationData([...inTokens, ...[...around].flat()]);
+}
+
+/**
+ * Whether the true key of the unit's CA is at hand. That the certificate verifies is not enough, because an ECDSA signature also verifies
+ * under a second key, which a sender can compute. Nobody can sign a CRL with that key.
+ */
+function isIssuerKnown(unit: ForeignCertificate, validator: StampValidator, named: ValidationData): boolean {
+  const { revocations, reports } = validator.standingOf(unit);
+  const hasSigned = revocations.length + reports.length > 0;
+  return hasSigned || validator.hasCertifiedIssuer(unit) || findIssuers(unit, named).length > 0;
 }
 
 function asCover({ token }: Stamp, clock: ClockVerdict | undefined): readonly Cover[] {

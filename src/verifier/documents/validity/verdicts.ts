@@ -10,7 +10,7 @@ import type { Reason } from '#evidence/reasons/reason.js';
 import type { PathFault } from '#evidence/validity/path.js';
 import type { KeyStanding } from '#evidence/validity/registered-key.js';
 import type { RevokedCertificate, StampValidity } from '#evidence/validity/stamp.js';
-import { isCompromise } from '#evidence/validity/status.js';
+import { isCompromise, isHold } from '#evidence/validity/status.js';
 import type { ClockVerdict } from '../stamp-row.js';
 
 export const taiOf = (seconds: PosixSeconds): TaiNs => taiFromDate(1000 * seconds);
@@ -29,6 +29,10 @@ function revocationReason(revoked: RevokedCertificate, isOfTsa: boolean): Reason
     : { code: 'CERTIFICATE_REVOKED', signer: revoked.name, ...values };
 }
 
+/** The hold may have ended since the CRL at hand, which is perhaps an old one in the document. */
+const adviceOn = (revoked: RevokedCertificate): readonly Reason[] =>
+  isHold(revoked) ? [{ code: 'ADD_CRL' }] : [];
+
 const coveredBy = ({ at }: Cover): Reason => ({ code: 'COVERED_BY_LATER_STAMP', at: taiOf(at) });
 
 /** Adds a revocation of the registered key to the facts of the TAAs, as one more source that objects. */
@@ -46,7 +50,8 @@ export function withKeyStanding(
   // A later stamp with a Yes counts like a record. One that is merely Valid does not, because withheld data can give Valid.
   const cover = covers.find(({ at, validUntil }) => validUntil === null && at < revoked.at);
   if (isCompromised && cover !== undefined) return withReasons(lifted, [coveredBy(cover)]);
-  const source = { verdict: objectingVerdict(verdict, isCompromised, revocationReason(revoked, true)) };
+  const objecting = objectingVerdict(verdict, isCompromised, revocationReason(revoked, true));
+  const source = { verdict: withReasons(objecting, adviceOn(revoked)) };
   const sum = answerFromFacts([{ verdict }, source]);
   return sum?.decidedBy === source ? { ...sum.verdict, isRevocationJudged: true } : lifted;
 }
@@ -96,7 +101,7 @@ function outcomeOf(validity: StampValidity, covers: readonly Cover[]): ClockVerd
     case 'revoked':
       return {
         answer: 'inDoubt',
-        reasons: [revocationReason(validity.revoked, validity.isOfTsa)],
+        reasons: [revocationReason(validity.revoked, validity.isOfTsa), ...adviceOn(validity.revoked)],
         isRevocationJudged: true,
       };
     case 'noCertificate':

@@ -2,6 +2,7 @@
 
 import { generateKeyPairSync } from 'node:crypto';
 import { concat } from '#base/bytes.js';
+import { DerReader, integer, sequence } from '#base/der.js';
 import { DAY_S } from '#base/time/types.js';
 import { readOutsideToken, verifyOutsideToken } from '#evidence/renewal/outside-token.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
@@ -175,6 +176,8 @@ test('a later CRL ends a hold, and no other revocation', (t) => {
   const held = revoking({ at: STAMPED - 1, reason: 'holdInstruction,holdInstructionReject' }, earlier);
   t.like(validate([ca, held]), { is: 'revoked', revoked: { reason: 'certificateHold' } });
   t.is(validate([ca, held, clean]).is, 'valid');
+  const final = revoking({ at: STAMPED, reason: 'superseded' });
+  t.like(validate([ca, held, final]), { revoked: { reason: 'superseded' } });
   t.is(validate([ca, revoking({ at: STAMPED - 1, reason: 'superseded' }, earlier), clean]).is, 'revoked');
 });
 
@@ -198,6 +201,23 @@ test('a compromise counts against every certificate of the key, unless a strange
   };
   t.is(validate([ca, clean, ...revokedTwin(ca)]).is, 'revoked');
   t.is(validate([ca, clean, ...revokedTwin(new Holder('CA'))]).is, 'valid');
+});
+
+test('a stated compromise of a CA counts against every certificate of its key', (t) => {
+  const { root, ca, clean } = world();
+  const twin = root.issue('CA', { key: ca.key });
+  const revokedFor = (given: Partial<Revoked>) =>
+    validate([ca, twin, clean, root.crl({ ...CURRENT, revoked: [{ holder: ca, at: STAMPED, ...given }] })]);
+  t.like(revokedFor({ reason: 'CACompromise' }), { is: 'revoked', revoked: { name: 'CA' } });
+  t.is(revokedFor({ reason: 'superseded' }).is, 'valid');
+  t.is(revokedFor({}).is, 'valid');
+});
+
+test("copies of a CA's certificate with an unsigned addition hide no path", (t) => {
+  const { ca, clean } = world();
+  const { content } = new DerReader(ca.certificate).any();
+  const copies = Array.from({ length: 1_001 }, (_, n) => sequence(content, integer(n)));
+  t.is(validate([...copies, ca, clean]).is, 'valid');
 });
 
 test('a CRL of another key neither revokes nor clears', (t) => {
@@ -286,6 +306,10 @@ test('an OCSP response counts if the CA signed it, or a responder that the CA ap
   t.deepEqual(signedBy(new Holder('CA'), { extensions: RESPONDER }), ['unknown', 'unknown']);
   const dismissed = ca.issue('Responder', { extensions: RESPONDER });
   t.is(outcomeOf(ca.ocsp(unit, undefined, dismissed), ca.ocsp(dismissed, stolen)), 'unknown');
+  t.is(outcomeOf(ca.ocsp(unit, stolen, dismissed), ca.ocsp(dismissed, stolen)), 'unknown');
+  const retired = ca.ocsp(dismissed, { at: Math.ceil(Date.now() / 1000) + DAY_S, reason: 'superseded' });
+  t.is(outcomeOf(ca.ocsp(unit, undefined, dismissed), retired), 'unknown');
+  t.is(outcomeOf(ca.ocsp(unit, stolen, dismissed), retired, ca.ocsp(unit)), 'revoked');
 });
 
 test("a TSA's own certificate among the roots still needs its CA's CRL", (t) => {

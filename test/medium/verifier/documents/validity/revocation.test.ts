@@ -132,6 +132,18 @@ test("a token gets no Yes while the reader's CRL lists its unit, and the certifi
     reasonCodes: ['CHECK_WITH_CA_FILES', 'CA_CERTIFICATE_MISSING'],
   });
   t.like(await answerWith(crl(), ca.certificate), { answer: 'inDoubt' });
+  const forged = new Holder('CA').crl({ ...current, revoked: [{ holder: unit, at: stampedAt }] });
+  t.like(await answerWith(forged, ca.certificate), { answer: 'yes' });
+  // A response carries the certificate of its signer.
+  t.like(await answerWith(ca.ocsp(unit, { at: stampedAt })), { answer: 'inDoubt' });
+});
+
+test('a loose CRL that lists the unit, and lacks the certificate of its CA, leaves the Yes and warns', async (t) => {
+  const { ca, invoice, crl, current, ask } = await makeWorld(t, false);
+  const said = await ask(invoice, { 'ca.crl': crl() });
+  t.like(said, { ...YES, warnings: [{ code: 'unverifiedRevocation' }] });
+  t.not(said.banner.tone, 'good');
+  t.deepEqual((await ask(invoice, { 'ca.crl': ca.crl(current) })).warnings, []);
 });
 
 test("a sender's files cannot crowd out the reader's CRL", async (t) => {
@@ -210,7 +222,11 @@ test('another reason counts from the revocation on, and only if no other certifi
   );
   const hold = [{ holder: unit, at: stampedAt, reason: 'holdInstruction,holdInstructionReject' }];
   const held = ca.crl({ from: stampedAt, until: current.from, revoked: hold });
-  t.like(await askWith(held), IN_DOUBT);
+  t.like(await askWith(held), {
+    ...IN_DOUBT,
+    next: 'fetchEvidence',
+    reasonCodes: ['CERTIFICATE_REVOKED'],
+  });
   t.like(await askWith(held, ca.crl(current)), YES);
 });
 
