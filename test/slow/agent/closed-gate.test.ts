@@ -1,4 +1,7 @@
-/** A real agent is closed by chrony's file while its audits pass. Staff, its own subscriber and the metrics of every node see that. */
+/**
+ * Tests that the TAA's staff, the TSA's subscriber and the metrics of every node see when an agent closes its gate although its audits
+ * pass. The cause here is an unsafe chrony configuration.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * Real agents record the tokens of `openssl ts`, while one host is paused and the standby of another comes back with a wrong clock. A month
- * later the right tokens have their Yes, and the wrong ones have none. The same accidents then befall keys that do not record.
+ * Tests that, a month later, recorded tokens with a right time get a Yes and those with a wrong time do not. Real agents record the tokens
+ * of `openssl ts`, while one host is paused and the spare host of another TSA comes back with a wrong clock. The same accidents are then
+ * repeated with units that do not record.
  */
 
 import { execFile } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * One agent process with every output, and each way in which it must close. No systemd runs: the test listens on the notification socket,
- * and does what deploy/agent/taa-agent.service tells systemd to do. Times are logged, and not asserted.
+ * Tests that an agent process closes all its outputs, and so stops its TSA, in each situation that requires it. No systemd runs: the test
+ * listens on the notification socket, and does what deploy/agent/taa-agent.service tells systemd to do. Times are logged, and not asserted.
  */
 
 import { execFile, spawn } from 'node:child_process';

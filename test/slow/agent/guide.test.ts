@@ -1,6 +1,6 @@
 /**
- * A TSA that does only what joining.md and agent.md of docs/guides/tsa say, with real nodes: it joins, changes its unit, and then makes two mistakes.
- * A plain clock joins beside it, as plain-clock.md says.
+ * Tests joining.md and agent.md of docs/guides/tsa against real nodes: a TSA joins, changes its unit, and then makes two mistakes. A plain
+ * clock joins too, as plain-clock.md says.
  */
 
 import { execFile, spawnSync } from 'node:child_process';

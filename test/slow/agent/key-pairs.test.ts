@@ -1,4 +1,4 @@
-/** The agent's process with its real waits: renewals of the gate's certificate under load, and a file that hangs for long. */
+/** Tests that an agent process, with its real timers, reloads the gate's TLS certificate under load, and reports a file whose read hangs for long. */
 
 import { execFile } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * The agent's three packages, each from its installation to a token through the gate, and the unit and alerts that come with them.
- * No systemd runs: the Debian package's agent is started by the command and under the account of its unit.
+ * Tests the agent's three packages, each from its installation to a token through the gate, and the systemd unit and alerts that come with
+ * them. No systemd runs: the Debian package's agent is started by the command and under the account of its unit.
  */
 
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';

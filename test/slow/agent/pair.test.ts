@@ -1,4 +1,4 @@
-/** A pair of TSAs with their agents behind a real HAProxy, which has the configuration of the guide. */
+/** Tests failover between two TSAs with their agents behind a real HAProxy, which has the configuration of the guide. */
 
 import { execFile, fork, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** docs/guides/tsa/agent.md against real peers: nodes that audit the host's clock, `openssl ts` as TSA and as client, curl, nginx and chrony. */
+/** Tests docs/guides/tsa/agent.md with real programs: nodes that audit the host's clock, `openssl ts` as TSA and as client, curl, nginx and chrony. */
 
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

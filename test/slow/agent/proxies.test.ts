@@ -1,4 +1,4 @@
-/** The supplied configurations of nginx and HAProxy, inside the settings that an operator may already have. Agent and TSA are mocks. */
+/** Tests the supplied configurations of nginx and HAProxy, inside the settings that an operator may already have. Agent and TSA are mocks. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** Ordinary starts and planned stops need nobody, so neither the nodes nor an agent may warn of them. */
+/** Tests that neither the nodes nor an agent log a warning for an ordinary start or a planned restart, because nobody needs to act. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Every token that a client has received from a recording gate is in the log of a real cluster, whatever happened to the agent. */
+/** Tests that every token which a client has received from a recording gate is in the log of a real cluster, even if the agent was killed. */
 
 import { createHash, randomBytes } from 'node:crypto';
 import { appendFileSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';

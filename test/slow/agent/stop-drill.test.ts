@@ -1,4 +1,4 @@
-/** The stop drill, and the criterion that rests on it, with a real agent. */
+/** Tests the drill that rehearses a stop order, and the accreditation criterion that depends on this drill, with a real agent. */
 
 import { join } from 'node:path';
 import test from 'ava';

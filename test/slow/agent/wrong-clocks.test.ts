@@ -1,6 +1,6 @@
 /**
- * Clocks go wrong beside real agents, with `openssl ts` as the TSA. A month later, every way to ask gives In doubt for the tokens concerned,
- * and Yes for the others. libfaketime gives each process its clock from a file.
+ * Tests that tokens which a TSA issued with a wrong clock are In doubt a month later by every way of verifying, and that its other tokens
+ * get a Yes. The agents are real, and `openssl ts` is the TSA. libfaketime gives each process its clock from a file.
  */
 
 import { execFile } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * Against a real chronyd on loopback. It serves this host's CLOCK_REALTIME as it is (`-x`: it never touches the clock), so
- * the truth is known here to a few hundred nanoseconds, by other means than NTP.
+ * Tests a node's clock against a real chronyd on loopback. chronyd serves this host's CLOCK_REALTIME and never adjusts it (`-x`), so the
+ * test knows the true time to a few hundred nanoseconds without NTP.
  */
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';

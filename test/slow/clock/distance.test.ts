@@ -1,4 +1,7 @@
-/** The generated configuration is quiet anywhere in Japan. The limits and the alerts' delays are read from `deploy`. */
+/**
+ * Tests that the generated clock configuration raises no alert at any distance from NICT within Japan. The limits and the alerts' delays
+ * are read from `deploy`.
+ */
 
 import test from 'ava';
 import { budgetWarning } from '#node/runtime/timekeeping/warnings.js';

@@ -1,4 +1,4 @@
-/** Worlds in which much goes wrong at once: the short form of what `npm run clock-worlds` does for as long as one likes. */
+/** Tests a clock's error bound in simulations with many faults at once. This is a short run of `npm run clock-worlds`. */
 
 import test from 'ava';
 import { breaches, mixedWorld, nothingMixed, troubles } from '../../support/clock/edge-worlds-mixed.js';

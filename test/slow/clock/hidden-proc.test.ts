@@ -1,4 +1,4 @@
-/** Sandboxes of systemd may hide everything in /proc but processes; the uptime then has whole seconds. */
+/** Tests that a clock does not wrongly detect a suspended host when a systemd sandbox hides /proc/uptime, so that the uptime has only whole seconds. */
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

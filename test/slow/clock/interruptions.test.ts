@@ -1,4 +1,4 @@
-/** What is done to a clock from outside: its process is killed or stopped, its worker blocked, its machine paused. */
+/** Tests how a node's clock reacts when its process is killed or stopped, its worker thread is blocked, or its machine is paused. */
 
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';

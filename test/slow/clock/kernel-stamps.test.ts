@@ -1,4 +1,4 @@
-/** The kernel's time stamps over a real link, for a long time, and in a running clock. */
+/** Tests the kernel's time stamps on NTP packets: over a real link, in a long run, and in a running clock. */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

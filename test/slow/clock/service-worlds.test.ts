@@ -1,4 +1,7 @@
-/** Ordinary events cause no outage, release or doubt that they do not justify: the short form of `npm run clock-worlds -- --service N`. */
+/**
+ * Tests that ordinary events in simulated clusters cause no needless clock outage, manual release or doubt. This is a short run of
+ * `npm run clock-worlds -- --service N`.
+ */
 
 import { symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';

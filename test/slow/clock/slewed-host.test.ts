@@ -1,7 +1,6 @@
 /**
- * A host that slews its clock. Faster than the bound that is assumed of it, the rate that the clock measures time with is
- * wrong by more than ρ; what must not happen is that this goes on until the truth is outside of what is stated. Within that
- * bound nothing must happen at all.
+ * Tests a node's clock on a host that slews its own clock. A slew beyond the assumed limit makes the oscillator's rate wrong by more than
+ * its tolerance ρ, and must be detected before the true time leaves the stated interval. A slew within the limit must have no effect.
  */
 import test from 'ava';
 import { profiles } from '#clock/core/profile.js';

@@ -1,4 +1,4 @@
-/** When a node and its frequency standard disagree, the other voters tell which of the two has jumped. */
+/** Tests that, when a node's clock and its frequency standard disagree, comparisons with the other voting nodes show which of the two has jumped. */
 
 import test from 'ava';
 import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';

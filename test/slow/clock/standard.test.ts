@@ -1,6 +1,6 @@
 /**
- * Frequency standards carry three sites, 3, 11 and 22 ms from NICT, through an outage. The sites have the generated configuration, and their
- * standards declare 100 ppb.
+ * Tests that frequency standards keep three sites in service through an outage of the reference. The sites are 3, 11 and 22 ms from NICT.
+ * The sites have the generated configuration, and their standards declare 100 ppb.
  */
 
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** The promise: whatever the path and the oscillator do within the assumptions, the truth lies in [earliest, latest]. */
+/** Tests the clock's main guarantee: the true time lies in [earliest, latest], whatever the network path and the oscillator do within the assumptions. */
 import test from 'ava';
 import { profiles } from '#clock/core/profile.js';
 import { halfWidthOf } from '#clock/core/reading.js';

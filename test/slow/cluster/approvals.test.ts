@@ -1,4 +1,4 @@
-/** Two administrators of a running cluster: what one orders waits until the other has seen and signed it. */
+/** Tests in a running cluster that one administrator's order waits until a second administrator has seen and signed it. */
 
 import { execFileSync } from 'node:child_process';
 import { createPrivateKey, createPublicKey } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Backups of real nodes while a TSA is audited. Every site is lost, and the authority goes on from a backup and the keys in it. */
+/** Tests backups of real nodes while a TSA is audited. Every site is then lost, and the TAA is restored from a backup and the keys in it. */
 
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,4 @@
-/**
- * A reference that stops, a reference that lies, a stop order, a forged order: on a running cluster, seen from the TSA and
- * from the log.
- */
+/** Tests how a running cluster handles a silent reference, a wrong reference, a stop order and a forged order, as the TSA and the log show it. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Day 1 of a new TAA, by the remedies of its table alone. Then a site burns down, a certificate of a building expires, an examiner gets
- * the export, and a copy gives the same table.
+ * Tests that a new TAA can meet the accreditation criteria just by following the remedies that `taactl compliance status` prints. Then a
+ * site burns down, a building's certificate expires, an examiner gets the export, and a copy of the log gives the same compliance table.
  */
 
 import { once } from 'node:events';

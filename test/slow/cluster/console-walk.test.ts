@@ -1,4 +1,4 @@
-/** A real browser at the consoles of a running laboratory: every page, three people, every lever. */
+/** Drives a real browser through the consoles of a running laboratory: every page, as three people, and every control that injects an event. */
 
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

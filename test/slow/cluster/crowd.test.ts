@@ -1,4 +1,4 @@
-/** Clients must never cost an election: a crowd of TSAs connects at one moment, while the processors have other work. */
+/** Tests that many TSAs which connect at the same moment cause no Raft election, even while the processors have other work. */
 
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';

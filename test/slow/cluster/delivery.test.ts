@@ -1,4 +1,7 @@
-/** An operator's first day with notices: three real nodes, and a mail server, a proxy and a webhook on loopback that fail in turn. */
+/**
+ * Tests that a notice arrives, or that the operator is told why not. Three real nodes use a mail server, a proxy and a webhook on loopback,
+ * which fail in turn.
+ */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

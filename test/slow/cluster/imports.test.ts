@@ -1,4 +1,4 @@
-/** Files of time laboratories go into the log of a running cluster, before and after version 6. */
+/** Tests the import of time laboratories' measurement files (CGGTTS) into the log of a running cluster, before and after state machine version 6. */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
- * `openssl ts` is audited by token, and its keys move between hosts. One host joins with a clock that is behind, and another is replaced
- * while it is ahead. Each writes a time for which the audits of a sound host vouch, and every way to ask doubts that token.
+ * Tests that a token is In doubt, by every way of verifying, if a host with a wrong clock dated it into a period for which a sound host
+ * with the same key passed its audits. `openssl ts` is audited by token. One host joins with a clock that is behind, and another is
+ * replaced while its clock is ahead.
  */
 
 import { once } from 'node:events';

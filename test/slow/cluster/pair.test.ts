@@ -1,4 +1,4 @@
-/** Two hosts with one time-stamping unit in a real cluster, which is raised from version 7 while they run. */
+/** Tests that two hosts with one time-stamping unit become a group when a real cluster is raised from state machine version 7 while they run. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** An operator introduces a recording unit with taactl, in a real cluster that began at version 8. */
+/** An operator introduces a recording unit with taactl, in a real cluster that began at state machine version 8. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

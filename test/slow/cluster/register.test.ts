@@ -1,4 +1,7 @@
-/** A year's papers of a TAA, as its people keep them: a list is imported, a site loses its disk of documents, a paper is erased. */
+/**
+ * Tests the compliance register in a real cluster: a list of documents is imported, a site loses the disk with its documents, and a
+ * document is erased.
+ */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

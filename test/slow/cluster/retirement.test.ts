@@ -1,6 +1,7 @@
 /**
- * Two TSAs go from `taactl client retire` to three months after their end: `solo`, which runs until the end, and `p1`, which shares a unit
- * with `p2` and is switched off early. At each step the operator reads every screen, and follows the advice on it.
+ * Tests the retirement of two TSAs, from `taactl client retire` to three months after their end: `solo`, which runs until the end, and
+ * `p1`, which shares a unit with `p2` and is switched off early. At each step the operator reads every screen, and follows the advice on
+ * it.
  */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

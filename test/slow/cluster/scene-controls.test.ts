@@ -1,4 +1,7 @@
-/** The scene must fail when one of the safeguards that it proves is removed: the cosigning, the verdict check, the sync. */
+/**
+ * Tests that the end-to-end fault scenario (test/support/cluster/scene.ts) fails if the build lacks cosigning, the check of audit verdicts,
+ * or the disk sync.
+ */
 
 import test from 'ava';
 import type { ExecutionContext } from 'ava';

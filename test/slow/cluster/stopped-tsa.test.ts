@@ -1,6 +1,6 @@
 /**
- * `openssl ts` is audited by token, falls behind, is stopped, and goes on issuing. A month later every way to ask doubts those tokens.
- * Meanwhile another TSA limits its requests.
+ * Tests that the tokens which a TSA issues despite a stop order are In doubt a month later, by every way of verifying. The TSA is
+ * `openssl ts`, is audited by token, and is stopped because its clock falls behind. Meanwhile another TSA rate-limits the nodes' requests.
  */
 
 import { once } from 'node:events';

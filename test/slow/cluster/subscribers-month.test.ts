@@ -1,6 +1,6 @@
 /**
- * The last days of a month as two subscribers live through them, with three sites of real processes and a real mail server. Nobody waits
- * for the days: between the acts all nodes are stopped, and the reference goes on.
+ * Tests the last days of a month from the view of two subscribers, with three sites of real processes and a real mail server. To skip days,
+ * the test stops all nodes and advances the reference.
  */
 
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * An operator has a real cluster audit a TSA that asks for a password, changes its URL and its budget, and has the log anchored outside.
- * An auditor verifies the log and the evidence of a moment.
+ * Tests the commands for audits by token in a real cluster. An operator registers a TSA that asks for a password, changes the TSA's URL and
+ * the number of tokens for each audit, and has the log anchored. An auditor verifies the log and the evidence of a moment.
  */
 
 import { execFileSync } from 'node:child_process';

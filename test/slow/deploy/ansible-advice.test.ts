@@ -1,4 +1,4 @@
-/** What the Ansible role says about an inventory and the state of a site. These tasks change nothing, so they run on this machine. */
+/** Tests the Ansible role's checks of an inventory and of a site's state, and their messages. These tasks change nothing, so they run on this machine. */
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

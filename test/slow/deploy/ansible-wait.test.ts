@@ -1,4 +1,4 @@
-/** The program with which the Ansible role waits for a node, against a server that renders a node's metrics in a given order. */
+/** Tests the program with which the Ansible role waits for a node. A stub server returns a given sequence of the node's metrics. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';

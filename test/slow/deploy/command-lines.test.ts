@@ -1,4 +1,4 @@
-/** What `npm run` starts says how it is used, to whoever asks and to whoever is wrong. */
+/** Tests that each developer program behind `npm run` prints its usage for `--help` and for a wrong option. */
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

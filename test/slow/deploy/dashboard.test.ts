@@ -1,4 +1,4 @@
-/** promtool evaluates the queries of each panel of the dashboard. test/quick/deploy/dashboard.test.ts has the rest. */
+/** Tests the queries of each panel of the Grafana dashboard with promtool. test/quick/deploy/dashboard.test.ts has the dashboard's other tests. */
 
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The programs of examples/ and of the guide to `taa/verify`, run by their own words in an empty project with the packed libraries. */
+/** Runs the programs of examples/ and of the guide to `taa/verify` as their instructions say, in an empty project with the packed libraries. */
 
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

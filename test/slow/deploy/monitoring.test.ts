@@ -1,4 +1,7 @@
-/** What only promtool can check: the stories of the alerts, and the metrics' names. test/quick/deploy/monitoring.test.ts has the rest. */
+/**
+ * Tests with promtool that the Prometheus alerts fire in their scenarios, and that the metrics' names are valid.
+ * test/quick/deploy/monitoring.test.ts has the tests that need no promtool.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Under a real older Node, each program and library says which Node it needs, instead of failing on newer syntax or halfway. */
+/** Tests that, under a real older Node.js, each program and library says which version it needs, instead of failing on newer syntax or halfway. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';

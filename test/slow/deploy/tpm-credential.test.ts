@@ -1,4 +1,4 @@
-/** The credentials of the guides, in a simulated TPM whose state of Secure Boot changes. */
+/** Tests that a systemd credential which is encrypted as the guides say still opens after an update of Secure Boot. The TPM is simulated. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

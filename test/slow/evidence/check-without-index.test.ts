@@ -1,4 +1,4 @@
-/** While no node has its history index, a check gives the answer that the index would give, or says how far the index is. */
+/** Tests `taactl check` while no node has finished its history index. The check gives the usual answer, or says how far the indexing has come. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What `taactl check` and `coverage publish` ask of a cluster, counted in calls and in index files. */
+/** Limits the load that `taactl check` and `coverage publish` put on a cluster, counted in calls and in index files that are read. */
 
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Contradicting doubts files, anchored lists and gap proofs in the Python verifier, and in simulated worlds. */
+/**
+ * Tests how the Python verifier handles doubts files that contradict each other, anchored token lists and gap proofs. Also tests that
+ * honest simulated clusters produce no contradicting files.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The second verifier, which has its own ML-DSA, judges such tokens as this one does. */
+/** Tests that the Python verifier, which has its own ML-DSA implementation, judges tokens with ML-DSA signatures as the TypeScript verifier does. */
 
 import test from 'ava';
 import { hexOf } from '#base/bytes.js';

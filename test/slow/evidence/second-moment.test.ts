@@ -1,4 +1,4 @@
-/** What a bracket proves about a moment, judged by both verifiers, which share no code. */
+/** Tests that the TypeScript verifier and the Python verifier, which share no code, give the same answer about a moment from a bracket. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Some voters are dead for good while members change and leaders hand over: there must always be a leader that
- * commits. In all other worlds everybody comes back in the end, which hides a cluster that waits for the dead.
+ * Tests that Raft always has a leader that commits while a minority of voters is dead for good, members change and leaders hand over. In
+ * all other simulations every node comes back in the end, which would hide a cluster that waits for a dead node.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Worlds of consensus alone (../../support/raft/scenario.ts): faults of every kind, all invariants, then recovery. More of them:
- * `npm run simulate -- --consensus`.
+ * Runs seeded simulations of Raft alone (../../support/raft/scenario.ts): faults of every kind with all invariants checked, and then
+ * recovery. `npm run simulate -- --consensus` runs more seeds.
  */
 
 import test from 'ava';

@@ -1,6 +1,7 @@
 /**
- * Exhaustive small worlds: every graph of one-way links between three nodes × a power cut after every effect × the outstanding
- * write lost or kept × disks faster or slower than the network, for one election and one append. Safety at every step; when the links are healed, service.
+ * Tests one Raft election and one append among three nodes exhaustively: every graph of one-way links × a power cut after every effect ×
+ * the outstanding write lost or kept × disks faster or slower than the network. Safety must hold at every step, and the cluster must serve
+ * once the links are healed.
  */
 
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The samples of a dossier, from a running cluster and from a copy of its log. */
+/** Tests the sample certificate and monthly report in the dossier for accreditation, made from a running cluster and from a copy of its log. */
 
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** A report's advice covers every token that a verifier puts in doubt. The test reads the dates from the advice as a customer would. */
+/**
+ * Tests that a monthly report's advice on which documents to check covers every token that a verifier puts in doubt. The test reads the
+ * dates from the advice as a customer would.
+ */
 
 import test from 'ava';
 import { nodeVerifier, sha256 } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** One subscriber goes through a year of ordinary events, each as its guide says, and reads the opening of every monthly report. */
+/** Tests the opening of each monthly report through a year of ordinary events, which one subscriber handles as the guides say. */
 
 import test from 'ava';
 import { concat } from '#base/bytes.js';

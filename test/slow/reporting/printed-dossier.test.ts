@@ -1,4 +1,4 @@
-/** The dossier of a TAA with seven sites and long names, as Chromium prints it on A4. */
+/** Tests the layout of the dossier for accreditation as Chromium prints it on A4, for a TAA with seven sites and long names. */
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

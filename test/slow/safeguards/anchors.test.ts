@@ -1,4 +1,4 @@
-/** The ordinary ways in which a cluster stops getting anchors, while its audits go on. */
+/** Tests that the operator is warned of each ordinary failure by which a cluster stops getting anchors while its audits go on. */
 
 import test from 'ava';
 import { HOUR, NS_PER_S } from '#base/time/types.js';

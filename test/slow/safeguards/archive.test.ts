@@ -1,4 +1,7 @@
-/** The ordinary ways in which the daily archive and its time-stamps stop. The marks are made by the commands of the units themselves. */
+/**
+ * Tests that the operator is warned of each ordinary failure of the daily archive and its time-stamps. The commands of the real systemd
+ * units write the files from which the node learns of each run.
+ */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The ordinary ways in which the local backup, the off-site backup and the safe stop working while nobody looks. */
+/** Tests that the operator is warned of each ordinary failure of the local backup, the off-site backup and the safe (the copy of a node's keys). */
 
 import { generateKeyPairSync } from 'node:crypto';
 import { appendFileSync, readdirSync, renameSync, rmSync, utimesSync } from 'node:fs';

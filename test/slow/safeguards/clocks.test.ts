@@ -1,4 +1,4 @@
-/** The ordinary ways in which the monitors and the frequency standard stop guarding a clock that goes on serving. */
+/** Tests that the operator is warned when the monitors or the frequency standard of a clock fail while the clock goes on serving. */
 
 import test from 'ava';
 import { profiles } from '#clock/core/profile.js';

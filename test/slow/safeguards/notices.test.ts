@@ -1,4 +1,4 @@
-/** The ordinary ways in which mail and webhooks stop reaching people, with real transports and servers on loopback. */
+/** Tests that the operator is warned when mail or webhooks stop reaching people, with real transports and servers on loopback. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The clock of docs/guides/tsa/sdk.md does what the text says, against real nodes, and the guide names every code. */
+/** Tests that the example clock in docs/guides/tsa/sdk.md works as described against real nodes, and that the guide names every reason and error code. */
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The seeds of `npm run answers` whose worlds once got a wrong answer. */
+/** Regression tests: replays the seeds with which `npm run answers` once found a wrong answer about a token. */
 
 import test from 'ava';
 import { checkWorld } from '../../support/answers/check.js';

@@ -1,4 +1,4 @@
-/** The worlds of `npm run answers` find each bug that once gave a wrong answer, and the Python verifier agrees on their tokens. */
+/** Tests that the simulations of `npm run answers` find each bug that once gave a wrong answer, and that the Python verifier agrees on their tokens. */
 import test from 'ava';
 import { loadBuild } from '../../support/answers/builds.js';
 import type { Sample } from '../../support/answers/check.js';

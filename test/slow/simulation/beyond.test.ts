@@ -1,4 +1,4 @@
-/** Worlds that lose more disks than a majority can do without. They may stop for good; what is said stays true. */
+/** Simulates clusters that lose more disks than Raft tolerates. Such a cluster may stop for good, but must never state anything false. */
 import test from 'ava';
 import { runs } from '../../support/runs.js';
 import { describeBeyond } from '../../support/simulation/description.js';

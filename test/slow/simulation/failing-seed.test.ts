@@ -1,4 +1,4 @@
-/** What `npm run simulate` says of a seed that fails, in a copy of the build with a known bug in it. */
+/** Tests that `npm run simulate` prints commands that replay a failing seed. It runs in a copy of the build with a known bug. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** What nodes say of their health, against what their TSAs experience. `HEALTH_SEEDS=FIRST-LAST` runs other worlds. */
+/** Compares the health that simulated nodes report with the service that their TSAs get. `HEALTH_SEEDS=FIRST-LAST` runs other seeds. */
 
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** An invariant that cannot fire proves nothing: each is shown a contradiction made by hand. */
+/** Tests that each invariant of the simulator detects a hand-made violation, because a check that cannot fail proves nothing. */
 import test from 'ava';
 import type { LedgerOrigin } from '#audit/storage.js';
 import type { StateMachineEvent } from '#state-machine/api.js';

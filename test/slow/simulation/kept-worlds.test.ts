@@ -1,4 +1,4 @@
-/** Worlds in which something was found once. They must stay without a violation. */
+/** Regression tests: replays the simulations that once exposed a bug. None may violate an invariant. */
 import test from 'ava';
 import { OLDEST_VERSION } from '#state-machine/state.js';
 import type { WorldDescription } from '../../support/simulation/description.js';

@@ -1,4 +1,7 @@
-/** Whole nodes hold a failed audit by token that has waited through an outage of all sites, until apply records it under its own date. */
+/**
+ * Tests that simulated nodes keep a failed audit by token through an outage of all sites, and then record the failure with the time at
+ * which it happened.
+ */
 
 import test from 'ava';
 import { recordOf } from '#evidence/log/audit-records.js';

@@ -1,4 +1,4 @@
-/** The short form of `npm run mutants`: some of the known bugs are hunted. */
+/** Tests that the simulator catches some of the known bugs when they are planted in a copy of the build. This is a short run of `npm run mutants`. */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { transpileModule } from 'typescript';

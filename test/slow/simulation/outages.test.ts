@@ -1,4 +1,4 @@
-/** Whole clusters whose reference falls silent. A narrow `taaStop` makes the days of a real outage take a minute. */
+/** Simulates whole clusters in an outage of the reference. A low `taaStop` limit shortens the days of a real outage to a minute. */
 import test from 'ava';
 import type { CborMap } from '#base/cbor.js';
 import { runs } from '../../support/runs.js';

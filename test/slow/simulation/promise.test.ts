@@ -1,4 +1,7 @@
-/** PromiseHolds: what it takes as holding, and for how long after a fault it is silent; never longer. */
+/**
+ * Tests the simulator's invariant `PromiseHolds`, that a clock's interval contains the true time: which readings it accepts, and that it
+ * excuses a wrong reading only for the stated time after a fault.
+ */
 import test from 'ava';
 import type { Answered, Judged } from '../../support/simulation/promise.js';
 import { PromiseOracle } from '../../support/simulation/promise.js';

@@ -1,4 +1,4 @@
-/** Worlds that lose every site and restore an old backup. The worlds of ./worlds.test.ts contain more of them. */
+/** Simulates clusters that lose every site and restore an old backup. ./worlds.test.ts runs more such simulations. */
 import test from 'ava';
 import { describeRecovery, describeSeed } from '../../support/simulation/description.js';
 import { huntMutant } from '../../support/simulation/mutant-table.js';

@@ -1,4 +1,4 @@
-/** Whole nodes with a small HSM each, and TSAs with the SDK's own state machine, in virtual time. */
+/** Tests that TSAs keep their leases when each node signs with a slow HSM. Whole nodes and the SDK's own state machine run in virtual time. */
 
 import test from 'ava';
 import type { CborValue } from '#base/cbor.js';

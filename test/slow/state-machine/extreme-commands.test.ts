@@ -1,6 +1,6 @@
 /**
- * Every command that apply accepts, with the most extreme values that its declaration allows. All nodes would meet a throw together, so
- * neither apply nor anything that reads its results may have one.
+ * Tests every command that the state machine accepts with the most extreme values that its declaration allows. Neither `apply` nor any code
+ * that reads its results may throw, because all nodes would crash together.
  */
 
 import test from 'ava';

@@ -1,5 +1,5 @@
 /**
- * The limits of a field decide what apply accepts, so under a released version they must be those of the release. Each field of each command
+ * Tests that, under a released state machine version, `apply` accepts the same field values as the release did. Each field of each command
  * is set to values around every limit, and the last release judges the same bytes.
  */
 

@@ -1,4 +1,7 @@
-/** Appliances that differ within their least errors cause no disruption, dispute or alarm, also at the fastest poll. */
+/**
+ * Tests that time server appliances which differ within their configured error (`leastErrorUs`) cause no alarm and take no clock out of
+ * service, even at the fastest polling rate.
+ */
 
 import test from 'ava';
 import { troubleWith, type Behaviour } from '../../../support/clock/appliances.js';

@@ -1,4 +1,7 @@
-/** Each condition of the rule that ends a dispute without a person, in a story in which only that condition fails. */
+/**
+ * Tests the rule that ends a dispute (two clocks contradict each other, and no majority of nodes agrees with either) without an operator.
+ * Each condition of the rule has a scenario in which only that condition fails.
+ */
 
 import test from 'ava';
 import { MINUTE } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The runner lets this file run alone: the load of other tests could cause the election that it counts. */
+/** Tests that a flood of NTP requests at the leader causes no election. This file runs alone, because the load of other tests could cause one. */
 
 import { createSocket } from 'node:dgram';
 import { join } from 'node:path';

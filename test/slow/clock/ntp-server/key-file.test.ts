@@ -1,4 +1,4 @@
-/** The commands with which docs/guides/ntp.md changes the passphrase of a node's NTP keys. */
+/** Tests the commands with which docs/guides/ntp.md changes the passphrase of a node's NTP keys. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

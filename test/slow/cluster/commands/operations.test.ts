@@ -1,4 +1,4 @@
-/** What an operator sees of a cluster that loses its majority: in a watch that was given one address, and in the journal. */
+/** Tests the output that an operator sees when a cluster loses its quorum: in `taactl status --watch` with one address, and in the systemd journal. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

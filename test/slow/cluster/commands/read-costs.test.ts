@@ -1,4 +1,4 @@
-/** Runs every read against a log and against one ten times as long. */
+/** Tests that no read costs more bytes or ledger records when the audit log is ten times as long. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** taactl for those who run the cluster: its nodes and clocks, as a table and as JSON, and how wrong input is refused. */
+/** Tests the taactl commands about nodes and clocks: their tables, their JSON, and their refusals of wrong input. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** Generated sequences of shutdowns, losses, suspensions and restarts, watched by this program's service monitor and by that of 0.11.0. */
+/**
+ * Tests that orderly shutdowns of TSAs raise no alarm, and that real losses of service are reported no later than by release 0.11.0. Both
+ * versions of `ServiceMonitor` watch generated sequences of shutdowns, losses, suspensions and restarts.
+ */
 
 import test from 'ava';
 import * as service from '#node/runtime/monitors/service.js';

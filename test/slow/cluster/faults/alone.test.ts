@@ -1,8 +1,8 @@
 /**
- * A paused node, and a node without peers. The peers record the pause while it lasts, and the paused node records it when it
- * resumes. A node without peers still serves time, marked as uncertified, and issues nothing. Its restrictions and faults wait in
- * a synced file, survive `kill -9`, and get into the log with the times at which they happened. The quarantine of its clock
- * outlasts the restart, until an administrator's recorded release.
+ * Tests a paused node, and a node without peers. The peers record the pause while it lasts, and the paused node records it when it resumes.
+ * A node without peers still serves time, marked as uncertified, and issues nothing. Its restrictions and faults wait in a synced file,
+ * survive `kill -9`, and get into the log with the times at which they happened. The quarantine of its clock outlasts the restart, until an
+ * administrator's recorded release.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 /**
- * Bad input from the network, on a real process: each is refused with a reason, recorded where access was denied, and disturbs no
- * other client. That every method and role is covered is shown in test/quick/rpc.
+ * Tests that a real node refuses bad input from the network with a reason, records denied access, and keeps serving other clients.
+ * test/quick/rpc shows that every method and role is covered.
  */
 import { createPrivateKey, randomBytes } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';

@@ -1,4 +1,4 @@
-/** Real nodes and a real TSA, with a firewall before the client ports. Every part of each node works. */
+/** Tests that a firewall which blocks the client ports of otherwise healthy nodes is reported as a loss of service. Nodes and TSA are real. */
 
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

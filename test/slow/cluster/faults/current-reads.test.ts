@@ -1,4 +1,7 @@
-/** Each restricting order is given at Osaka, and read at once through Tokyo. Only the setting of a scene waits; no read is repeated. */
+/**
+ * Tests that a read through the node Tokyo at once shows a restricting order that was given at the node Osaka, or is marked as possibly
+ * old. Only the set-up waits, and no read is retried.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

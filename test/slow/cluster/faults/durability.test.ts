@@ -1,6 +1,6 @@
 /**
- * Nothing is promised that is not on disk: every acknowledged batch and every granted vote is preceded by a completed
- * sync on a majority. Watched from outside the processes, because `kill -9` keeps the page cache and proves nothing.
+ * Tests that a majority of the nodes has completed a disk sync before any batch is acknowledged or any vote is granted. The syncs are
+ * traced from outside the processes, because `kill -9` keeps the page cache and proves nothing.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Node certificates that have ended, in a cluster of real processes. */
+/** Tests a cluster of real processes whose nodes' X.509 certificates have expired. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';

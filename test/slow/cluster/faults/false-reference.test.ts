@@ -1,4 +1,7 @@
-/** A false reference takes the time from all clocks of a laboratory, while its TSA stamps within its lease and people give orders. */
+/**
+ * Tests that no token gets a wrong answer when a wrong reference stops all clocks of a laboratory, while its TSA still issues within its
+ * lease and people give orders.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** Real processes. Faults that leave a node ready still reach doctor, status and the metrics, and stay for as long as they last. */
+/**
+ * Tests with real processes that faults which leave a node ready still show in `taactl doctor`, `taactl status` and the metrics for as long
+ * as they last.
+ */
 
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Real processes on both engines. Bits flip on all three nodes at once, and the cluster repairs itself without an operator. */
+/** Tests that a cluster repairs itself without an operator when bits flip on all three nodes at once. Real processes run with each storage engine. */
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The short form of `npm run histories`: one history with every kind of fault, checked. */
+/** Tests that the operations of clients on a real cluster are linearizable under every kind of fault. This is a short run of `npm run histories`. */
 
 import test from 'ava';
 import { check } from '../../../support/histories/checker.js';

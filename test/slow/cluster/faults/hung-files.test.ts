@@ -1,6 +1,7 @@
 /**
- * One mount holds every file that people replace, and stops answering: the files of the gate and for SignServer, and those of `tsaAccess`,
- * mail and webhooks, which the safe has copied too. The cluster has two nodes, so each commit needs both.
+ * Tests that nodes and an agent keep working when the mount with all their replaceable files hangs. These are the files for the gate,
+ * SignServer, `tsaAccess`, mail and webhooks. The last three also have copies in the safe, the backup of a node's keys. The cluster has two
+ * nodes, so each commit needs both.
  */
 
 import {

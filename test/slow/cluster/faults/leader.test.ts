@@ -1,6 +1,6 @@
 /**
- * What happens to a leader and its cluster when its operator stops it, its disk stalls, a sync of its disk fails, or an old part
- * of its log turns out to be damaged while it runs. Real processes.
+ * Tests with real processes how a cluster goes on when its leader is stopped, the leader's disk stalls or fails a sync, or an old part of
+ * the leader's Raft log turns out to be damaged.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Real processes. A node is down until the others have trimmed the entries that it lacks; it catches up by snapshot and tiles,
- * and cosigns again. Then a block of its log is lost on the disk, and it repairs the log in place.
+ * Tests with real processes that a node catches up from a Raft snapshot and Merkle tiles, and cosigns again, after the other nodes have
+ * trimmed the Raft entries that it lacks. Then the node loses a block of its Raft log on disk, and repairs the log in place.
  */
 import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

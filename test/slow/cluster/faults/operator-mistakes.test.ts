@@ -1,7 +1,6 @@
 /**
- * What an operator can get wrong before a node runs: each is refused with one sentence that names the cause and the remedy, a
- * non-zero exit, and no stack trace. `--check-config` prints the sentence as text, a start as JSON like everything in the
- * journal.
+ * Tests that a node refuses each set-up mistake of an operator with one sentence that names the cause and the remedy, a non-zero exit, and
+ * no stack trace. `--check-config` prints the sentence as text. A normal start logs it as JSON, like everything in the systemd journal.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import {

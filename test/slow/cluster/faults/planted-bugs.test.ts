@@ -1,4 +1,7 @@
-/** Real nodes whose program has bugs: those in serving one client stay with that client, and one in apply has the two ways out of the guide. */
+/**
+ * Tests real nodes with planted bugs. A bug in serving one client must affect only that client. After a bug in the state machine's `apply`,
+ * both remedies of the guide must work: a mended program, and a restore.
+ */
 
 import { execFile } from 'node:child_process';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** One TSA asks for ten audits a second, where its policy has one a minute. */
+/** Tests that `taactl doctor` names a TSA which asks for ten audits a second instead of one a minute, and that another TSA keeps its lease. */
 
 import test from 'ava';
 import { LabCluster } from '#lab/lab-cluster.js';

@@ -1,4 +1,4 @@
-/** A CA revokes a unit that its TSA has already removed, and nobody tells the TAA. */
+/** Tests that a node finds out by itself that a CA has revoked a unit, even one that its TSA has already removed. */
 
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * All real nodes are put back to a snapshot of their disks. A stopped TSA stays stopped, a running agent and a returning SDK find the
- * conflict, and the guide to a recovery brings back what was lost.
+ * Tests a rollback of all real nodes to an earlier snapshot of their disks. A stopped TSA stays stopped, a running agent and a reconnecting
+ * SDK detect that the log conflicts with their evidence, and the recovery guide brings back what was lost.
  */
 
 import { spawnSync } from 'node:child_process';

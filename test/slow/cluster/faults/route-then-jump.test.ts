@@ -1,4 +1,4 @@
-/** The route to the reference changes, and the reference jumps just afterwards: on three real nodes, seen from two TSAs. */
+/** Tests three real nodes and two TSAs when the network route to the reference changes, and the reference's time jumps just afterwards. */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

@@ -1,4 +1,7 @@
-/** A leader falls silent without closing a connection, as in a power cut. Real processes with `timing: wan`. */
+/**
+ * Tests that followers quickly give up on a leader that falls silent without closing a connection, as in a power cut. Real processes run
+ * with `timing: wan`.
+ */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** The checks of the verdict find planted bugs. Each check runs from an altered copy of the build. */
+/**
+ * Tests that the checks of `taactl doctor`'s overall verdict (test/support/diagnosis) find planted bugs. Each check runs from an altered
+ * copy of the build.
+ */
 
 import { symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';

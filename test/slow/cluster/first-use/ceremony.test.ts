@@ -1,4 +1,4 @@
-/** docs/guides/ceremony.md against a real node: the minutes reach log, register and criteria. */
+/** Follows docs/guides/ceremony.md against a real node. The minutes of the key ceremony must reach the log, the register and the compliance table. */
 
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';

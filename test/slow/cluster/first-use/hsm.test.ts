@@ -1,4 +1,7 @@
-/** Follows docs/guides/hsm.md with SoftHSM2, NSS and a TPM, from empty tokens to a production cluster under load, and breaks the tokens. */
+/**
+ * Follows docs/guides/hsm.md with SoftHSM2, NSS and a TPM, from empty PKCS#11 tokens to a production cluster under load, and then makes the
+ * tokens fail.
+ */
 
 import { createPrivateKey, randomInt } from 'node:crypto';
 import {

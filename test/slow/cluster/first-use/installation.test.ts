@@ -1,9 +1,8 @@
 /**
- * Follows docs/guides/operator.md as a new operator would: packs the release, installs it, makes the roots, answers the requests of
- * sites and people, starts the nodes, and looks at the cluster.
- * The blocks run as written, except for addresses and the source of time.
- * Tokyo has the Debian package, in a root of its own; Osaka and Fukuoka have the image, as deploy/kubernetes.yaml says.
- * No systemd runs: what it is told is written down, and the node is started by the command and under the account of its unit.
+ * Follows docs/guides/operator.md as a new operator would: packs the release, installs it, makes the roots, answers the requests of sites
+ * and people, starts the nodes, and looks at the cluster. The blocks run as written, except for addresses and the source of time. Tokyo has
+ * the Debian package, in a root of its own; Osaka and Fukuoka have the image, as deploy/kubernetes.yaml says. No systemd runs: the commands
+ * sent to it are logged, and the node is started by the command and under the account of its systemd unit.
  */
 
 import { execFileSync, type ChildProcess } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** A script waits for a laboratory, and pulls its levers from the command line. */
+/** Tests the options with which a script waits for a laboratory (`--wait`) and triggers events in it (`--pull`). */
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

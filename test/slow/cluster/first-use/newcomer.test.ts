@@ -1,6 +1,6 @@
 /**
- * Real processes. While one node is down, a second is replaced, and then the third dies. The returning node and the new one are a
- * majority, and know each other only from the administrator's order. They must go on.
+ * Tests that a returning node and a node that joined in its absence form a quorum, although they know each other only from the
+ * administrator's order. While the first of three real nodes is down, the second is replaced, and then the third dies.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Follows the README against a real laboratory: its commands, and the levers that steal a key, end the month and stop a site. */
+/** Follows the README against a real laboratory: its commands, and the laboratory's controls that steal a key, end the month and stop a site. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,7 @@
-/** The spare administrator and the second root, as operator.md and people.md describe them. Each machine of the guides is a directory, and one node serves. */
+/**
+ * Tests the spare administrator and the second root CA, as operator.md and people.md describe them. Each machine of the guides is a
+ * directory, and one node serves.
+ */
 
 import { randomInt } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

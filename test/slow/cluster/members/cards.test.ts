@@ -1,4 +1,4 @@
-/** Two administrators move to cards, which SoftHSM2 stands for, and replace a node under the eyes of the SDK of the last release. */
+/** Tests that the SDK of the last release follows a node replacement that two administrators sign with smart cards. SoftHSM2 stands in for the cards. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

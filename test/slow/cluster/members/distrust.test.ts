@@ -1,4 +1,4 @@
-/** The first of two roots is stolen: a cluster of real processes moves to the second one as the guide says, and distrusts the first. */
+/** Tests that a cluster of real processes moves to its second root CA as the guide says, and distrusts the first root, whose key was stolen. */
 
 import { createPublicKey } from 'node:crypto';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Two of three real nodes are lost. The cluster certifies again while its second member still fetches the old records. */
+/** Tests that a cluster which lost two of three real nodes issues certificates again while a new second member is still fetching the old records. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Every site is lost. TSAs issue again from the head of an off-site backup, and the history follows from the third site. */
+/**
+ * Tests that, after every site is lost, TSAs issue again once the newest part (the head) of an off-site backup is restored. The older
+ * records follow from the third site.
+ */
 
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** After a replacement, the order and `taactl doctor` lead the operator to the NTP key that a TSA lacks. */
+/** Tests that, after a node is replaced, the order's output and `taactl doctor` tell the operator which TSA lacks the new node's NTP key. */
 
 import { createSocket } from 'node:dgram';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** One renewal in a production cluster of real processes. test/years repeats it over eleven years. */
+/** Tests one renewal of all X.509 certificates in a production cluster of real processes. test/years repeats the renewal over eleven years. */
 
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';

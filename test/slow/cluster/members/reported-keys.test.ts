@@ -1,4 +1,4 @@
-/** `taactl key compromise` for the keys of people: what it prints is what the nodes do. */
+/** Tests that the nodes treat a person's key as `taactl key compromise` says they will, once that key is reported as stolen. */
 
 import { once } from 'node:events';
 import test, { type ExecutionContext } from 'ava';

@@ -1,6 +1,7 @@
 /**
- * Real processes. A cluster with RocksDB loses that binary, as when a tarball on arm64 is upgraded and RocksDB is not compiled again. It goes
- * on with LevelDB: node by node while it is used, or, after all have lost RocksDB at once, from the one that gets it back.
+ * Tests that real nodes move from RocksDB to LevelDB when they lose the RocksDB binary, as when a tarball on arm64 is upgraded and RocksDB
+ * is not compiled again. The nodes move one by one under load. If all lose the binary at once, the cluster goes on from the one node that
+ * gets it back.
  */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

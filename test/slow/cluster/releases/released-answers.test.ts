@@ -1,4 +1,7 @@
-/** No refusal reaches an offline verifier, so new evidence must not mislead that of 0.3.0, which knows no supplements and no groups. */
+/**
+ * Tests that new evidence does not mislead the verifier of release 0.3.0, which knows no supplements and no groups. A node cannot refuse an
+ * old verifier, because verifiers work offline.
+ */
 
 import test from 'ava';
 import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';

@@ -1,4 +1,7 @@
-/** A data directory of the first release, written on by this program: it goes back until the state machine is raised, and not after. */
+/**
+ * Tests that this program continues a data directory of the first release, and that the first release can still open the directory until
+ * the state machine version is raised.
+ */
 
 import test from 'ava';
 import { Ledger } from '#audit/ledger.js';

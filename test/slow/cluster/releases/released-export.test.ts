@@ -1,4 +1,4 @@
-/** An applicant and an examiner may have different releases: each verifies the other's `compliance export`. */
+/** Tests that this program and the last release verify each other's `compliance export`, because a TAA and its examiner may run different releases. */
 
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A site that goes back to the last release keeps its backups, its restored ledger and its history index. */
+/** Tests that a site which is downgraded to the last release can still use its backups, its restored ledger and its history index. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** From a registered time-stamping unit to the answer for a court: a real cluster, a real token, OpenSSL as the TSA. */
+/** Tests the whole path from registering a time-stamping unit to verifying one of its tokens offline, with a real cluster and OpenSSL as the TSA. */
 
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';

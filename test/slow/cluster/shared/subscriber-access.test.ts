@@ -1,4 +1,4 @@
-/** Somebody of a subscriber looks up a failed audit with taactl, at real nodes, and sees nothing of the subscriber next door. */
+/** Tests that a subscriber's employee can look up a failed audit with taactl at real nodes, and sees nothing of other subscribers. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'ava';

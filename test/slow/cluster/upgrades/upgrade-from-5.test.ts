@@ -1,4 +1,4 @@
-/** The upgrade from the first release, and then what people do in the upgraded cluster. */
+/** Tests the upgrade of a cluster from the first release (state machine version 5), and then the administration of people in the upgraded cluster. */
 
 import { rmSync } from 'node:fs';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Three whole nodes have their log time-stamped over several days of virtual time. */
+/** Tests that three simulated nodes get anchors for their log from outside time-stamping services, over several days of virtual time. */
 
 import test from 'ava';
 import { concat } from '#base/bytes.js';

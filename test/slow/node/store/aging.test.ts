@@ -1,4 +1,4 @@
-/** The files and bytes of a ledger follow what is new in it, and syncing it that cheaply still survives a power cut. */
+/** Tests that the files and bytes which a ledger writes grow only with its new data, and that its cheap syncs still survive a power cut. */
 
 import { statSync, truncateSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

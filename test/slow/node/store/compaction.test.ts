@@ -1,4 +1,4 @@
-/** Trimming a large log. test/medium/node/store/raft-log/trim.test.ts has what remains after a trim and after a crash. */
+/** Tests the trimming of a large Raft log. test/medium/node/store/raft-log/trim.test.ts checks the log's contents after a trim and after a crash. */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

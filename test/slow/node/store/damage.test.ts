@@ -1,4 +1,4 @@
-/** One flipped bit anywhere in a real data directory: opening and checking reports it, or everything is as it was written. */
+/** Tests that a flipped bit anywhere in a real data directory is either reported when the directory is opened and checked, or changes no data. */
 
 import { fork, type ChildProcess } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';

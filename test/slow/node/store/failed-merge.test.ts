@@ -1,4 +1,4 @@
-/** A merge of RocksDB can fail on a sound database. A limit on the size of files stands for a quota. */
+/** Tests that a RocksDB compaction which fails on a disk quota is not taken for damage. A limit on the size of files imitates the quota. */
 
 import { spawnSync } from 'node:child_process';
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Disks that fail: I/O errors, no space, kill -9. Real ones, from outside: what ships has no switch for them.
- * Needs cc for the I/O errors and root for the small file system; without them those tests say so and are skipped.
+ * Tests a node's storage under I/O errors, a full disk and kill -9. The faults are real and come from outside, because the product has no
+ * switch for them. The I/O errors need cc and the small file system needs root. Without these, the tests say so and are skipped.
  */
 
 import { execFileSync, spawn, spawnSync } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** A ledger of a million leaves in a real data directory: how much a start and a proof read. */
+/** Tests how little a node's start and a proof read from a ledger of a million leaves, in a real data directory. */
 
 import { mock } from 'node:test';
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * How often is written what log and ledger are given. Each time that one small key lay in the way of every new table of an engine it
- * was once or twice more, and nothing but a slower cluster told of it.
+ * Bounds the write amplification of the Raft log and the ledger. A single small key that overlaps every new table of a storage engine makes
+ * the engine write all data once or twice more, and the only other symptom is a slower cluster.
  */
 
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Files of other programs in the place of a key or certificate: each is recognised, and the command that is printed works. */
+/** Tests that a file in another program's format is recognised when it is given as a key or certificate, and that the printed conversion command works. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

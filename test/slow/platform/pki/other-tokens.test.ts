@@ -1,4 +1,4 @@
-/** Tokens other than SoftHSM2: a simulated TPM, NSS, and SoftHSM2 behind a library that imitates what vendors document. */
+/** Tests PKCS#11 tokens other than SoftHSM2: a simulated TPM, NSS, and SoftHSM2 behind a library that imitates what vendors document. */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The signer interface against SoftHSM2, with OpenSC's pkcs11-tool as a second program on the same token. */
+/** Tests the signer interface against SoftHSM2, with OpenSC's pkcs11-tool as a second program on the same PKCS#11 token. */
 
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** What the daily run of a backup or an export reads of a long log, and what it still finds. */
+/** Tests that a daily backup or export reads only a small part of a long log, and still finds missing and damaged files. */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

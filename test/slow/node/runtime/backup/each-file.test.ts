@@ -1,4 +1,7 @@
-/** Each kind of file of a data directory and of a backup is damaged in turn. It is repaired, or refused with a remedy that is then followed. */
+/**
+ * Damages each kind of file of a data directory and of a backup in turn. The file must be repaired, or refused with a remedy that the test
+ * then follows.
+ */
 
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

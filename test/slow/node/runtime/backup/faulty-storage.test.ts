@@ -1,4 +1,4 @@
-/** What an off-site run reports when its storage misbehaves. restic repeats a failed request for a minute, so the rows run at once. */
+/** Tests the messages of an off-site backup whose storage misbehaves. restic repeats a failed request for a minute, so the cases run concurrently. */
 
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** The restore of a log that is long enough for a full tile above the lowest level. */
+/** Tests the restore of a log so long that its Merkle tree has a full tile (a block of 256 hashes) above the lowest level. */
 
 import { join } from 'node:path';
 import test from 'ava';

@@ -1,4 +1,7 @@
-/** Which real mounts are lost with the disk of the node. The mounts exist only in a namespace of the test. */
+/**
+ * Tests the detection of backup folders that lie on the node's own disk, such as a subvolume or a loop file. The mounts are real, and exist
+ * only in a namespace of the test.
+ */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import test from 'ava';

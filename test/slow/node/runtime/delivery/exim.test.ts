@@ -1,4 +1,4 @@
-/** The SMTP transport against a mail server that somebody else wrote. */
+/** Tests the SMTP transport against Exim, a mail server that shares no code with this project. */
 
 import test from 'ava';
 import { SmtpClient } from '#node/runtime/delivery/smtp-client.js';

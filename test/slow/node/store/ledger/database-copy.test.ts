@@ -1,4 +1,4 @@
-/** Copies of a database whose engine never stops compacting. */
+/** Tests that a copy of a database is consistent even if the storage engine compacts throughout the copying. */
 
 import { execFile } from 'node:child_process';
 import { linkSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Moves of a ledger that are killed, or meet a full volume. test/medium/node/store/ledger has the other changes of the engine. */
+/**
+ * Tests moves of a ledger to another storage engine that are killed or meet a full volume. test/medium/node/store/ledger has the other
+ * tests of changing the engine.
+ */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
