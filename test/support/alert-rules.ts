@@ -1,4 +1,4 @@
-/** Reads the rules for Prometheus in deploy, and the stories with which promtool tests them. */
+/** Reads the Prometheus alert rules in deploy, and the scenarios with which promtool tests them. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

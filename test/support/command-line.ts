@@ -1,4 +1,4 @@
-/** Command lines of the programs for developers: whoever asks for help, or makes a mistake, reads the usage and no stack. */
+/** Parses the command lines of the developers' programs. `--help` or a mistake prints the usage, without a stack trace. */
 
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 

@@ -1,4 +1,4 @@
-/** Compares the generated pages of docs/ with what `npm run generate` would write. */
+/** Compares the generated pages of docs/ with the text that `npm run generate` would write. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

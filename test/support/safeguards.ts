@@ -1,6 +1,6 @@
 /**
- * Checks that a safeguard which has stopped working says so: in `taactl doctor`, in `taactl status`, in the console and by an alert rule,
- * and that all four fall silent after the repair. The tables of failures are in test/slow/safeguards.
+ * Checks that the failure of a safeguard, such as a backup, is reported in `taactl doctor`, in `taactl status`, in the console and by an
+ * alert rule, and that all four fall silent after the repair. The tables of failures are in test/slow/safeguards.
  */
 
 import { readFileSync } from 'node:fs';

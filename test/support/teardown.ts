@@ -1,4 +1,4 @@
-/** What a helper needs of a test: a way to clean up afterwards. ava's `t` is one, and a benchmark supplies its own. */
+/** The type by which a helper registers its clean-up with a test. ava's `t` has this type, and a benchmark supplies its own object. */
 export interface HasTeardown {
   teardown(task: () => void): void;
 }

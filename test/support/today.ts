@@ -1,4 +1,7 @@
-/** Evidence ages against the date of the machine, and the simulated logs have fixed dates. So a test that reads such evidence says what day it is. */
+/**
+ * Fixes the date that `Date.now` gives within a test. Verifiers judge the age of evidence by the machine's date, while simulated logs have
+ * fixed dates.
+ */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';

@@ -1,6 +1,6 @@
 /**
- * Loaded into an agent with `--import`. On SIGUSR2 its main thread, and only that, hangs for as long as the file TAA_TEST_HANG exists.
- * Without the file, it throws.
+ * Loaded into an agent with `--import`. On SIGUSR2, the agent's main thread, and no other thread, hangs for as long as the file
+ * TAA_TEST_HANG exists. Without that file, the signal makes the main thread throw.
  */
 
 import { existsSync } from 'node:fs';

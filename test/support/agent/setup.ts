@@ -1,4 +1,4 @@
-/** Agents for tests: their files, and agents in this process or in one of their own. */
+/** Writes the files of an agent for a test, and starts the agent in this process or in a child process. */
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,7 @@
-/** The agent's monitor and prober on simulated time, between a TSA and a TAA that the test sets. The limit is 500 ms, the lease 180 s. */
+/**
+ * Runs the agent's decision logic and its prober on simulated time, between a TSA and a TAA that the test controls. The limit is 500 ms,
+ * and the lease 180 s.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { failureOf, type TsaResult } from '#agent/core/availability.js';

@@ -1,4 +1,4 @@
-/** Snapshots as the agent's main thread publishes them, and responses of a TSA. */
+/** Builds test values: the snapshots of the interlock's state that the agent's main thread publishes, and responses of a TSA. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';

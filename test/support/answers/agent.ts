@@ -1,4 +1,4 @@
-/** The agent beside a TSA: its own monitor, prober and checks of tokens, joined without threads, sockets and files. */
+/** The agent of a simulated TSA: the production decision logic, prober and token checks, wired together without threads, sockets and files. */
 
 import {
   nextSnapshot,

@@ -1,6 +1,7 @@
 /**
- * Runs worlds in a copy of the build. The tokens of a world share a few dozen receipts, and reading and verifying them anew for each token
- * would take most of the time, so the copy remembers the results of these pure functions. No rule of the answer is among them.
+ * Runs the simulations of `npm run answers` in a copy of the build that caches the reading and verifying of receipts. The tokens of a
+ * simulation share a few dozen receipts, and verifying these anew for each token would take most of the time. Only pure functions are
+ * cached, and no rule that decides an answer.
  */
 
 import { dirname, join, relative } from 'node:path';

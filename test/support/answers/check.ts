@@ -1,4 +1,4 @@
-/** Runs one world, and compares the answer about each of its tokens with the truth. */
+/** Runs one simulation of a TAA and a TSA, and compares the verifier's answer about each token with what truly happened. */
 
 import { isOpenEnded } from '#evidence/doubts/doubt.js';
 import { faultsWithoutPeople, type Description } from './description.js';

@@ -1,6 +1,6 @@
 /**
- * The TAA of a world: two or three whole nodes with real keys, on simulated disks and a simulated network. Their clocks read the true time
- * directly, because the clock has worlds of its own.
+ * The TAA in a simulation of `npm run answers`: two or three whole nodes with real keys, on simulated disks and a simulated network. Their
+ * clocks read the true time directly, because the clock code has separate simulations.
  */
 
 import type { DetachedBody } from '#audit/types.js';

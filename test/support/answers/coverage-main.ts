@@ -1,4 +1,4 @@
-/** `npm run answers:coverage`: compares evidence files with brackets in many worlds. Exit status 1 means a violation. */
+/** `npm run answers:coverage`: compares the answers from evidence files and from brackets in many simulations. Exit status 1 means a violation. */
 
 import { CommandLine } from '../command-line.js';
 import { CoverageComparison } from './coverage.js';

@@ -1,4 +1,4 @@
-/** Runs a world whose TSA has opted in to public evidence, and compares the answer of the evidence file with that of the bracket. */
+/** Runs a simulation whose TSA has opted in to public evidence, and compares the answer from the evidence file with the answer from the bracket. */
 
 import { evidenceAssembler } from '#operations/auditor/coverage/evidence-files.js';
 import { coverageLogOf } from '#operations/auditor/coverage/records.js';

@@ -1,4 +1,4 @@
-/** What a seed decides before its world runs: the kind of TSA, its policy, and what will happen to it. */
+/** Draws the parameters of one simulation from a seed: the kind of TSA, its policy, and the events that will happen to the TSA. */
 
 import { Prng } from '../simulation/prng.js';
 import { MS, S } from '../simulation/units.js';

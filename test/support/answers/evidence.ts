@@ -1,4 +1,4 @@
-/** Fetches the evidence for a token and judges it, as `taactl cert get` and `cert verify` do. */
+/** Fetches the evidence for a token and judges the token, as `taactl cert get` and `cert verify` do. */
 
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';

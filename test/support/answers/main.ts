@@ -1,4 +1,7 @@
-/** `npm run answers`: checks the answer about every token of many worlds, or replays one world. Exit status 1 means a violation. */
+/**
+ * `npm run answers`: checks the answer about every token in many simulations of a TAA and a TSA, or replays one simulation. Exit status 1
+ * means a violation.
+ */
 
 import { CommandLine } from '../command-line.js';
 import { hasPython } from '../evidence/second-verifier.js';

@@ -1,6 +1,6 @@
 /**
- * The earlier states of a world's log, as a node that was cut off or an old backup serves them. Each ends at a checkpoint that the nodes
- * really published, so its date is what a holder would get.
+ * The earlier states of a simulated cluster's log, as a disconnected node or an old backup would serve them. Each state ends at a
+ * checkpoint that the nodes really published, so its date is one that the holder of a document could get.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Has the Python verifier judge samples of the worlds' tokens. */
+/** Has the Python verifier judge a sample of the simulated tokens, for comparison with the TypeScript verifier. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Real signatures, which need no verification in the process that has just made them. */
+/** Makes real signatures and remembers them, so that the same process can skip verifying them. */
 
 import { equalBytes, latin1Of } from '#base/bytes.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';

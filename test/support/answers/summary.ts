@@ -1,4 +1,4 @@
-/** The counts of a run over many worlds, and its report. */
+/** Counts the results of many simulations of `npm run answers`, and formats the report. */
 
 import { exceptions } from './oracle/oracle.js';
 

@@ -1,4 +1,7 @@
-/** The true time of a world, and the stories that run in it. Instants and durations are nanoseconds since the world began. */
+/**
+ * Keeps the true time of a simulation, and schedules its scripted events (`Story` generators). Instants and durations are nanoseconds since
+ * the simulation began.
+ */
 
 import { builtinLeapTable, withLeap, type LeapTable } from '#base/time/leap-table.js';
 import { monoNs, NS_PER_S, taiNs, type MonoNs, type TaiNs } from '#base/time/types.js';

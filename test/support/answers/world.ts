@@ -1,4 +1,7 @@
-/** The TAA and the TSA of one world, and what people can do in it. It notes every fact that the oracle needs. */
+/**
+ * The class `World`: the TAA and the TSA of one simulation, and the actions that people can take there. It notes every fact that the test
+ * oracle needs.
+ */
 
 import type { StateMachineEvent } from '#state-machine/api.js';
 import { bestSample } from '#state-machine/audits/verdict.js';

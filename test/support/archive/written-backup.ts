@@ -1,4 +1,4 @@
-/** The log of an audited device as a backup on disk, without a node. */
+/** Writes the log of an audited test device to disk in the form of a backup, without running a node. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

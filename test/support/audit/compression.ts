@@ -1,4 +1,7 @@
-/** A stand-in for the compression of a ledger on disk. Brotli's output may differ between versions of Node, and a seed's world must not. */
+/**
+ * A stand-in for the compression of a ledger on disk. Brotli's output may differ between versions of Node, but a seeded simulation must
+ * always run the same.
+ */
 
 import type { BundleCompression, LedgerStore } from '#audit/storage.js';
 import { encodeBundle } from '#audit/tiles.js';

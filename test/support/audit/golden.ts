@@ -1,4 +1,4 @@
-/** How the golden files of docs/reference/formats.md came about: fixed inputs through the encoders. */
+/** Encodes fixed inputs to give the contents of the golden files for docs/reference/formats.md. */
 
 import { createHash } from 'node:crypto';
 import { Ledger } from '#audit/ledger.js';

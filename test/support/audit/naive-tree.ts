@@ -1,4 +1,4 @@
-/** RFC 6962 §2.1 transcribed: slow, recursive, and obviously the definition. */
+/** The Merkle tree of RFC 6962 §2.1, transcribed literally as a slow, recursive model for tests. */
 
 import { createHash } from 'node:crypto';
 

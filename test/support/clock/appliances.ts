@@ -1,4 +1,4 @@
-/** Three sites with two time servers each on their own networks, which state no error and are a little off. */
+/** Simulates three sites, each with two local time server appliances. The appliances claim to have no error, but are slightly off. */
 
 import { fasterProfile, profiles, tolerantProfile } from '#clock/core/profile.js';
 import { NS_PER_S, NS_PER_US } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** One node with the public servers, through any number of runs, and the requests that NICT receives from it. */
+/** Simulates one node that polls NICT's public NTP servers across any number of restarts, and records the requests that NICT receives. */
 
 import { decodeMemory, encodeMemory, type ClockMemory } from '#clock/core/memory.js';
 import { isServing } from '#clock/core/peer-relation.js';

@@ -1,4 +1,4 @@
-/** Numbers as chronyd's packets carry them. */
+/** Encodes numbers in the floating-point format of chronyd's packets. */
 
 /** Inverse of `chronyFloat`, to the nearest representable value. For tests. */
 export function toChronyFloat(value: number): number {

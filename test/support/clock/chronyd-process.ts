@@ -1,4 +1,4 @@
-/** A real chronyd for one test, stopped and cleared away with it. */
+/** Starts a real chronyd for one test, and stops it and removes its files when the test ends. */
 import { spawnSync } from 'node:child_process';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';

@@ -1,7 +1,7 @@
 /**
- * A clock in a process of its own, for tests that kill or stop it: `node clock-process.js PORT [MEMORY]`. Each line that it
- * writes is a JSON object: `{served}` (TAI, every few milliseconds while time is served), `{anomaly, mono}`, and after this
- * process stood still `{resumed, serving}`: when its main thread first read the clock again, and when that was synchronised.
+ * A clock in a process of its own, for tests that kill or stop it: `node clock-process.js PORT [MEMORY]`. Each line that it writes is a
+ * JSON object: `{served}` (TAI, every few milliseconds while time is served), `{anomaly, mono}`, and `{resumed, serving}` after this
+ * process was paused: when its main thread first read the clock again, and when the clock was synchronised.
  */
 
 import { writeSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A site somewhere in Japan with the generated configuration: the public servers of NICT behind a real distance. */
+/** Simulates a site somewhere in Japan that polls NICT's public servers, with the generated configuration and a realistic network delay. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

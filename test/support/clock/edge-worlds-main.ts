@@ -1,13 +1,14 @@
 /**
- * `npm run clock-worlds -- [--checks N] [--from SEED] [--claimed PART] [--service N]`: two kinds of worlds, each until so many looks at the clock
- * are made (10^6 by default). *edge*: at the edge of the assumptions; *mixed*: troubles of all kinds at once, then an assumption
- * broken. With PART, edge worlds of a clock that claims only that part of its ρ, until one look finds the truth outside.
- * With --service, N worlds of three sites instead, which must stay in service (./service/events.ts).
- * With --overlaps TEXT, `all` scenes of ./overlaps, or those with TEXT in their names. With --scene NAME, one scene and its story.
+ * `npm run clock-worlds -- [--checks N] [--from SEED] [--claimed PART] [--service N]`: runs two kinds of clock simulations (worlds), each
+ * until N readings are checked (10^6 by default). *edge* worlds stay at the edge of the clock's assumptions. *mixed* worlds have faults of
+ * all kinds at once, and then break an assumption. With PART, a mutant clock claims only that part of its rate tolerance ρ, and edge worlds
+ * run until a reading misses the true time. With --service, N worlds of three sites run instead, and must stay in service
+ * (./service/events.ts). With --overlaps TEXT, `all` scenes of ./overlaps run, or those with TEXT in their names. With --scene NAME, one
+ * scene runs and prints its trace.
  *
- * One JSON line a kind; the exit code is 1 if a promise was broken or a broken assumption not noticed, or if the mutant lives for
- * 10^4 worlds. `alarms` are clocks that stopped without need: a path that turns its whole asymmetry round between two samples looks
- * like a reference that moved.
+ * Prints one JSON line for each kind. The exit code is 1 if a guarantee of the clock failed, if a broken assumption was not noticed, or if
+ * the mutant survives 10^4 worlds. `alarms` counts clocks that stopped without need: a path that reverses its whole asymmetry between two
+ * samples looks like a jump of the reference.
  */
 
 import { CommandLine } from '../command-line.js';

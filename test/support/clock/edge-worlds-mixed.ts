@@ -1,7 +1,8 @@
 /**
- * Worlds in which much goes wrong at once. *Troubles* break no assumption: lying and smearing monitors, wrong leap flags,
- * routes that change, queues, silence, forged packets and garbage, an oscillator that follows the temperature and ages; the truth stays
- * in [earliest, latest] through all of them. Then one *assumption is broken*, and the clock must notice within its bound.
+ * Clock simulations with many faults at once. *Troubles* are faults that break no assumption of the clock: lying and smearing monitors,
+ * wrong leap flags, routes that change, queues, silence, forged packets and garbage, and an oscillator that follows the temperature and
+ * ages. The true time must stay in [earliest, latest] through all of them. Then one *assumption is broken*, and the clock must notice
+ * within its bound.
  */
 
 import { encodeNtp, ntpFromPosixNs, refidFromText } from '#clock/core/packets/ntp-packet.js';

@@ -1,6 +1,6 @@
 /**
- * Worlds at the edge of what the clock assumes: the oscillator's rate at exactly f ± ρ, the server off by all it admits, all
- * delay in one direction. The short form is a test (truth.test.ts), the long one a command: `npm run clock-worlds`.
+ * Simulations at the edge of the clock's assumptions: the oscillator's rate is at the end of its tolerance (f ± ρ), the server is off by
+ * its whole stated error, and all delay is in one direction. truth.test.ts runs a few of them, and `npm run clock-worlds` many.
  */
 
 import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';

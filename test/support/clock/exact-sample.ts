@@ -1,4 +1,4 @@
-/** Samples with a chosen offset, for the tests of single rules of the clock. */
+/** Builds NTP samples with a chosen offset, for the tests of single rules of the clock. */
 
 import { decodeNtp, encodeRequest, type NtpPacket } from '#clock/core/packets/ntp-packet.js';
 import { makeSample, type Sample } from '#clock/core/sample.js';

@@ -1,4 +1,7 @@
-/** Every combination of votes on a leap second, and what the code decides. */
+/**
+ * Lists every combination of what the leap-second list, the NTP leap indicator and the operator say about a leap second, and gives the
+ * decision of `decideLeap`.
+ */
 
 import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '#base/time/leap-votes.js';
 import type { LeapVotes } from '#base/time/leap-votes.js';

@@ -1,4 +1,4 @@
-/** States as the clock's worker publishes them, for the tests of what readers make of them. */
+/** Builds the state that the clock's worker thread publishes, for tests of the code that reads the time from that state. */
 
 import type { PublishedClockState } from '#clock/core/reading.js';
 import { NS_PER_MS, NS_PER_S, taiNs, type MonoNs } from '#base/time/types.js';

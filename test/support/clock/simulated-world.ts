@@ -1,7 +1,6 @@
 /**
- * A world in which the truth about time is known: an oscillator whose rate stays within the assumption (at its very edge
- * if asked), a path that puts delay where it hurts, servers that are off by what they admit. It drives the production
- * discipline on virtual time.
+ * Runs the production clock discipline on virtual time, where the true time is known. The oscillator's rate stays within the assumed
+ * tolerance, at its very edge if asked. The network path has the worst delays, and the servers are off by their stated errors.
  */
 
 import { Discipline } from '#clock/core/discipline.js';

@@ -1,4 +1,7 @@
-/** Three clocks with the generated configuration, in surroundings that a test changes. The worlds of ./service and ./overlaps judge them. */
+/**
+ * Three simulated clocks with the generated configuration, in an environment that a test changes. The simulations in ./service and
+ * ./overlaps judge these clocks.
+ */
 
 import { isServing } from '#clock/core/peer-relation.js';
 import { DAY, NS_PER_S, type TaiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** Waiting for a real clock. */
+/** Helpers that wait until a real clock reaches a state, or until a condition holds. */
 
 import type { ClockService } from '#clock/index.js';
 import type { ClockState } from '#base/time/types.js';

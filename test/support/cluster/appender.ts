@@ -1,4 +1,4 @@
-/** Appends laboratory records through one node; each entry is acknowledged before the next is sent. */
+/** Appends filler records to a laboratory's log through one node. Each Raft entry is acknowledged before the next is sent. */
 
 import { randomBytes } from 'node:crypto';
 import type { LabCluster } from '#lab/lab-cluster.js';

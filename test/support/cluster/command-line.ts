@@ -1,4 +1,4 @@
-/** taactl as used by a person with a certificate of a laboratory cluster. */
+/** Runs taactl against a laboratory cluster, with the TLS certificate of one person. */
 
 import type { CertificateHolder } from '#lab/cluster-files.js';
 import type { LabCluster } from '#lab/lab-cluster.js';

@@ -1,6 +1,7 @@
 /**
- * What an auditor checks at the end: every certificate, every node's tree, every sequence. Empty `problems` is the proof.
- * An audit that is under way when its client leaves has no outcome yet; the policy says by when it must have one.
+ * Checks a cluster at the end of a test as an auditor would: every certificate, every node's Merkle tree, and every device's sequence of
+ * audits. The cluster passes if `problems` is empty. An audit that is under way when its client leaves has no outcome yet, and the policy
+ * says by when the audit must have one.
  */
 import type { LabCluster } from '#lab/lab-cluster.js';
 import { decode } from '#base/cbor.js';

@@ -1,4 +1,4 @@
-/** Compares the structure of two JSON documents: a program that reads the first one must find its way in the second. */
+/** Lists the paths of one JSON document that a second document lacks, to check that a program which reads the first can also read the second. */
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,6 +1,6 @@
 /**
- * A laboratory cluster whose sites are all lost, and the way back on new addresses, for a test and a benchmark. The blocks of the guides are
- * typed into a shell, in which each machine is a folder, and `sudo` and `systemd-run` only run their command.
+ * A laboratory cluster whose sites are all lost, and its recovery on new addresses, for a test and a benchmark. The blocks of the guides
+ * are typed into a shell, in which each machine is a folder, and `sudo` and `systemd-run` only run their command.
  */
 
 import { execFile } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** The host of a virtual machine can take a processor away for longer than an election timeout. No load inside the machine is then to blame. */
+/**
+ * Detects whether the hypervisor took a processor away from this virtual machine for long enough to cause a Raft election. A test must not
+ * blame such an election on its own load.
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 

@@ -1,4 +1,4 @@
-/** For tests that move the reference of running nodes, which no clock follows by itself. */
+/** Releases the clocks of running nodes after a test has made their reference jump, because no clock follows a jump by itself. */
 
 import type { LabCluster } from '#lab/lab-cluster.js';
 import { clockOf } from './one-node.js';

@@ -1,6 +1,6 @@
 /**
- * A machine to install things on: this one's files under a layer in memory, in a mount namespace of its own. Whatever is written there
- * ends with it, except in one shared directory. The network is this machine's.
+ * A disposable root file system for installation tests: this machine's files under an overlay in memory, in a separate mount namespace. All
+ * writes are discarded at the end, except those in one shared directory. The network is this machine's.
  */
 
 import { spawn, spawnSync, type ChildProcess, type SpawnOptions } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** Plays the scene on an altered build, with disks whose power can be cut: for the scene and its controls. */
+/**
+ * Runs the end-to-end fault scenario of ./scene.ts on an altered build, with disks whose power can be cut. The tests that plant bugs in the
+ * build use it too.
+ */
 
 import test from 'ava';
 import type { ExecutionContext } from 'ava';

@@ -1,6 +1,6 @@
 /**
- * The main job, on real processes: three nodes, an honest and a wrong TSA, and the faults of a bad week within a minute. At the
- * end the evidence is checked as an auditor would.
+ * The end-to-end fault scenario, on real processes: three nodes audit a TSA with a right clock and a TSA with a wrong clock, through many
+ * faults within a minute. At the end the evidence is checked as an auditor would check it.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,8 +1,8 @@
 /**
- * What three nodes made durable and when, as seen by the kernel. `strace` records every completed fdatasync, every write to the
- * log with its file, and how the log's files were opened (with O_DSYNC a write is a sync). It also records the marks that an
- * altered build leaves right where it writes a vote to the disk, grants a vote, or takes the lead. All times are from the one
- * clock of this machine.
+ * Traces which data three nodes made durable and when, as the kernel sees it. `strace` records every completed fdatasync, every write to
+ * the log with its file, and how the log's files were opened (with O_DSYNC a write is a sync). It also records the marks that an altered
+ * build leaves right where it writes a vote to the disk, grants a vote, or takes the lead. All times are from the one clock of this
+ * machine.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';

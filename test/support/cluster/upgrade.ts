@@ -1,6 +1,7 @@
 /**
- * A cluster of a release, as its users have it: its own laboratory, configuration files, SDK and taactl. This program takes over the data
- * of every release after a stop of all nodes. Only the last release runs beside this program, for an upgrade and a rollback under load.
+ * Tests the upgrade of a cluster that an earlier release runs with its own laboratory, configuration files, SDK and taactl. This program
+ * takes over the data of every release after a stop of all nodes. Only the last release runs beside this program, for an upgrade and a
+ * rollback under load.
  */
 
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

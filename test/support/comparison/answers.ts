@@ -1,4 +1,4 @@
-/** Lets both programs fetch the evidence for a token from the same log, and judge the token with each choice of that evidence. */
+/** Has the working tree and a release each fetch the evidence for a token from the same log, and judge the token with each selection of that evidence. */
 
 import { DAY, taiNs, type TaiNs } from '#base/time/types.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';

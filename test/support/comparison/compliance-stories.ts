@@ -1,4 +1,4 @@
-/** Fixed stories of a TAA, from the first day to neglect, in which the rows of the compliance table take their colours. */
+/** Fixed scenarios of a TAA, from its first day to neglect, that give the rows of the compliance table their different statuses (colours). */
 
 import { durNs, taiNs } from '#base/time/types.js';
 import type { MeasurementFacts } from '#state-machine/model.js';

@@ -1,4 +1,4 @@
-/** Lets both programs colour every row of every scheme of criteria. */
+/** Has the working tree and a release each compute the status of every row of the compliance table, for every scheme of accreditation criteria. */
 
 import { Story } from '../reporting/compliance/story.js';
 import { complianceStories } from './compliance-stories.js';

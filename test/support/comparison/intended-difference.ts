@@ -1,6 +1,7 @@
 /**
- * The form of an entry in ./intended.ts. An entry says separately *where* a difference may occur and *what* may differ. The first part
- * sees no result, so a test can try it on other stories without building a release.
+ * The type of an item in ./intended.ts, the list of intended differences from the last release. An item says separately *where* a
+ * difference may occur and *what* may differ. The *where* part sees no result, so a test can try that part on other scenarios without
+ * building a release.
  */
 
 import type { AnswerResult, Difference, Situation } from './difference.js';

@@ -1,6 +1,7 @@
 /**
- * Generates one subscriber's November with what ordinary years hold: pairs with an idle standby, changed keys, removed and stolen units,
- * spares, successors, stops, drills and outages. Events begin in October, because the month after an event has rules of its own.
+ * Generates one subscriber's November, for comparing monthly reports, with the events of ordinary years: pairs of hosts of which one is
+ * idle, changed keys, removed and stolen units, spares, successors, stops, drills and outages. Events begin in October, because the month
+ * after an event has rules of its own.
  */
 
 import { concat } from '#base/bytes.js';

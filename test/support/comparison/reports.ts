@@ -1,4 +1,4 @@
-/** Lets both programs derive and render the report of the same generated month. */
+/** Has the working tree and a release each derive and render the monthly report of the same generated month. */
 
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';

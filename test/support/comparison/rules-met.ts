@@ -1,6 +1,6 @@
 /**
- * Finds the rules of the answer that a question *meets*: without the rule, some choice of evidence gives another result. A rule that
- * merely decides is not enough, because the next rule of its list may say the same.
+ * Finds the verifier's rules that a test case *meets*, which means that some selection of evidence gets a different answer without the
+ * rule. It is not enough that a rule decides the case, because the next rule in the list may give the same answer.
  */
 
 import { isDeepStrictEqual } from 'node:util';

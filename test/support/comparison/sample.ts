@@ -1,6 +1,6 @@
 /**
- * The seeds that `npm run compare` takes without options. test/medium/comparison/sample.test.ts checks that they meet every rule of the
- * answer, and every set-up and event of a month. `npm run compare -- --find NAME` gives a seed for a new one.
+ * The seeds that `npm run compare` takes without options. test/medium/comparison/sample.test.ts checks that they exercise every rule of the
+ * verifier, and every set-up and event of a generated month. `npm run compare -- --find NAME` finds a seed for a new rule or event.
  */
 
 import { generateHistory } from './histories.js';

@@ -1,4 +1,7 @@
-/** Names one story of the comparison, and gives its circumstances without asking any program. */
+/**
+ * Identifies one scenario of `npm run compare` by its kind and its seed or title, and lists the scenario's facts without running either
+ * compared program.
+ */
 
 import { complianceStories } from './compliance-stories.js';
 import { evidenceChoices, type Situation } from './difference.js';

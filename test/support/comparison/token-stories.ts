@@ -1,4 +1,4 @@
-/** Fixed stories about a token, for circumstances that the generators meet too rarely. */
+/** Hand-written scenarios about a token for `npm run compare`. They cover circumstances that the generators produce too rarely. */
 
 import { taiNs } from '#base/time/types.js';
 import { generateKey } from '#platform/pki/signer.js';

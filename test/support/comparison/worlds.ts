@@ -1,4 +1,4 @@
-/** Runs a world of `npm run answers`, and asks about some of its tokens. */
+/** Runs one simulation of `npm run answers`, and turns some of its tokens into test cases for `npm run compare`. */
 
 import { taiNs } from '#base/time/types.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';

@@ -1,4 +1,4 @@
-/** One process of a crowd: many TSAs with the SDK, which connect at one moment and are watched (./crowd.ts). */
+/** A child process of the load test in ./crowd.ts. It runs many TSAs with the SDK, which connect at the same moment, and reports their state. */
 
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * A crowd of TSAs with the SDK in processes of their own, as after a power failure: all connect at one moment, and the time is
- * taken until each is served: it has a session, and may issue.
+ * Runs many TSAs with the SDK in child processes. All connect at the same moment, as after a power failure. Measures the time until each
+ * TSA has a session and may issue.
  */
 
 import { fork } from 'node:child_process';

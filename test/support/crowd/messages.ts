@@ -1,4 +1,4 @@
-/** What a crowd (./crowd.ts) and the processes of its clients (./clients.ts) tell each other. */
+/** The messages between the load test's parent process (./crowd.ts) and the child processes that run its TSAs (./clients.ts). */
 
 export interface CrowdClient {
   readonly name: string;

@@ -1,4 +1,4 @@
-/** Reads the output of `taactl doctor` and the console's overview as a person would, and holds its parts against each other and the truth. */
+/** Checks that the parts of the output of `taactl doctor` and of the console's overview agree with each other, and with the cluster's true state. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { assess } from '#console/routes/assessment.js';

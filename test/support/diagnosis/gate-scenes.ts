@@ -1,7 +1,7 @@
 /**
- * Holds what `taactl status` and `taactl doctor` say against the interlocks of two real TSAs, through faults of a real cluster. Once the
- * faults and the interlocks have not changed for AGREE_AFTER_MS, the count of TSAs must be theirs, and the verdict is an outage exactly if
- * both are closed.
+ * Compares the output of `taactl status` and `taactl doctor` with the interlocks of two real TSAs, through faults of a real cluster. Once
+ * faults and interlocks have not changed for AGREE_AFTER_MS, the printed count of TSAs must match the interlocks, and the output must
+ * report an outage exactly if both interlocks forbid issuing.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * TSAs that come and go on virtual time, and the service monitor of a node that watches their leases. Only the part of the node that the
- * monitor reads is modelled, so that thousands of histories take seconds.
+ * Simulates TSAs that come and go on virtual time, and a node's `ServiceMonitor`, which watches their leases. Only the part of the node
+ * that `ServiceMonitor` reads is modelled, so that thousands of histories take seconds.
  */
 
 import type { NodeCore } from '#node/core/node.js';

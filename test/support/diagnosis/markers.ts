@@ -1,4 +1,4 @@
-/** Shows that a diagnosis does not depend on how the nodes word their findings. */
+/** Replaces every sentence in the nodes' statuses with a marker, for tests that the diagnosis of `taactl doctor` does not depend on their wording. */
 
 import type { Status } from '#operations/cluster-client/survey.js';
 import type { DoctorFinding } from '#operations/operator/doctor/finding.js';

@@ -1,4 +1,7 @@
-/** Planted bugs that the two checks of the verdict must find, each with the fault by which it shows. */
+/**
+ * Planted bugs in the overall verdict of `taactl doctor`, which ./agreement.ts or ./gate-scenes.ts must find. Each names the fault that
+ * exposes the bug.
+ */
 
 import type { Alteration } from '../cluster/builds/altered-build.js';
 import type { SceneName } from './gate-scenes.js';

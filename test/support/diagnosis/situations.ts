@@ -1,6 +1,6 @@
 /**
- * Generated situations of a cluster: what is true, and what its nodes then answer. Nodes report with a delay, and their answers are from
- * different moments, so each report that could still be missing is missing in some situations.
+ * Generates situations of a cluster for tests of `taactl doctor`: the true state, and the statuses that the nodes then return. Nodes report
+ * with a delay, and answer at different moments, so each report that could still be missing is missing in some situations.
  */
 
 import { deviceOf } from '#operations/cluster-client/devices.js';

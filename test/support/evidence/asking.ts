@@ -1,4 +1,4 @@
-/** Puts one question to the examination, for tests of the rules that have plain files and the trust in one TAA. */
+/** Shorthands that ask the verifier about one moment or certificate, for tests of its rules that use plain files and trust one TAA. */
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import { JUST_FETCHED, readPresent, type Present } from '#evidence/age/present.js';

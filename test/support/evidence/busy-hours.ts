@@ -1,4 +1,4 @@
-/** A TSA that records many tokens for some hours, with what is published about it, and the documents of its customers. */
+/** A TSA that records many tokens for some hours, with its published evidence, and the documents of its customers. */
 
 import { randomBytes } from 'node:crypto';
 import { sha256 } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** Does for a device in a test log what people, two nodes and the publishing command do for its public evidence. */
+/** Produces the public evidence of a device in a test log, by playing the people, two nodes and the publishing command. */
 
 import { evidenceAssembler } from '#operations/auditor/coverage/evidence-files.js';
 import { makeGapProofs } from '#operations/auditor/coverage/gap-proofs.js';

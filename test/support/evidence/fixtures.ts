@@ -1,4 +1,4 @@
-/** Where the golden files are: found from the package root, because compiled tests stand at another depth. */
+/** Gives the path of a golden file. The path starts at the package root, because compiled tests lie at another depth than their sources. */
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `judgeMoment` for a test that stands in for `taactl`, which has just made the files from the log. */
+/** Calls `judgeMoment` as `taactl` does for evidence files that it has just fetched from the log. */
 
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';

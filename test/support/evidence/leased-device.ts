@@ -1,4 +1,4 @@
-/** Audits of a device with a lease by any node, and the doubts that follow. */
+/** Helpers that let any node audit a test device that gets leases, and that list the resulting doubts and notices. */
 
 import { decode, encode, type CborMap } from '#base/cbor.js';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** The public folder of a TSA that records its tokens, and two of its invoices: one on record, and one that a thief dated back. */
+/** The published folder for a TSA that records its tokens, and two stamped invoices: one whose token is on record, and one that a key thief backdated. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

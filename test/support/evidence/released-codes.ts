@@ -1,4 +1,4 @@
-/** The reason codes as programs know them. Add a new code here. A released code is never renamed. */
+/** The verifier's reason codes, on which users' programs depend. Add a new code here. A released code is never renamed. */
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 

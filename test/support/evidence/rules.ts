@@ -1,4 +1,4 @@
-/** Shows tests the facts that the rules about a token see, and which rule of a list decides. */
+/** Lets tests see the facts that the verifier's rules get about a token, and find which rule of a list decides the answer. */
 
 import { nodeVerifier } from '#base/crypto.js';
 import { readMakerFacts } from '#evidence/moment/cases/read-cases.js';

@@ -1,4 +1,4 @@
-/** Makes time-stamp tokens and unit certificates with any key and algorithm, and writes them again as streaming encoders do. */
+/** Makes time-stamp tokens and unit certificates with any key and algorithm, and re-encodes them in BER as streaming encoders do. */
 
 import { constants, sign, type KeyObject, createPublicKey } from 'node:crypto';
 import { bytesOf, concat } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Parsers of evidence about a moment, which anybody may hand to a court: brackets and time-stamp tokens. */
+/** Fuzz targets for the parsers of evidence about a moment, which anybody may hand to a court: brackets and time-stamp tokens. */
 
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';

@@ -1,4 +1,7 @@
-/** The reader of PDF revisions. Whatever follows a stamp gets a verdict, and no damage makes another amount pass. */
+/**
+ * Fuzz targets for the parser of PDF revisions. Any change that is appended after a time-stamp must get a verdict, and no damage may let a
+ * changed amount in the document pass.
+ */
 
 import { inflateRawSync, deflateRawSync } from 'node:zlib';
 import { inflate } from '#base/inflate.js';

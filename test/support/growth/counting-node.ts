@@ -1,4 +1,4 @@
-/** `taad --config FILE`, which keeps in FILE.reads the number of records that it has read from its ledger. */
+/** Runs a node like `taad --config FILE`, and writes to FILE.reads the number of records that the node has read from its ledger. */
 
 import { openSync, writeSync } from 'node:fs';
 import { Ledger } from '#audit/ledger.js';

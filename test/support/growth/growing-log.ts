@@ -1,6 +1,6 @@
 /**
- * A real cluster whose log grows around a few things that people ask about later: a TSA that has left, its token and its certificate, a
- * document, and an incident. Laboratory records stand for the audits of all other TSAs.
+ * A real cluster whose log a test lengthens, to measure later reads of a few fixed items: a TSA that has left, its token and its
+ * certificate, a document, and an incident. Filler records stand for the audits of all other TSAs.
  */
 
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
- * Every way in which people read from a cluster, for the sweep in test/slow/cluster/commands/read-costs.test.ts. A new command or route of
- * the console needs a line here, unless it is an order or works offline. ./growing-log.ts replaces the `$WORDS`.
+ * Every way in which people read from a cluster, for test/slow/cluster/commands/read-costs.test.ts. A new command or route of the console
+ * needs a line here, unless it is an order or works offline. ./growing-log.ts replaces the `$WORDS`.
  */
 
 /** Reads about one certificate, token, TSA or period. */

@@ -1,5 +1,5 @@
 /**
- * Judges a history against the model of one log:
+ * Checks that a history of clients' operations is linearizable, against this model of one log:
  *
  *   append(id) → index   adds a record at the end, once; records that no client appended may come in between
  *   read(index) → id     the record at the index, or nothing if the log does not reach so far

@@ -1,6 +1,6 @@
 /**
- * Histories recorded elsewhere. A misspelt word would make an operation prove nothing, and a bad history look good: every operation has
- * to have the documented shape.
+ * Validates a history of clients' operations that another tool has recorded. Every operation must have the documented shape, because a
+ * misspelt word would make the operation prove nothing, and a bad history look good.
  */
 
 import { check } from './checker.js';

@@ -1,6 +1,6 @@
 /**
- * `npm run histories -- --minutes M`: records histories of real clusters under faults and judges each. `--check FILE`
- * judges one that was recorded before, here or elsewhere. See docs/internals/testing.md.
+ * `npm run histories -- --minutes M`: records the operations of clients on real clusters under faults, and checks that each such history is
+ * linearizable. `--check FILE` checks a history that was recorded before, here or elsewhere. See docs/internals/testing.md.
  *
  * Exit status: 0 no violation, 1 a violation, 2 wrong use or no history, 3 no result.
  */

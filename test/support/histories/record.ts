@@ -1,4 +1,7 @@
-/** Records one history: three real processes, clients at each of them, and faults one after another. */
+/**
+ * Records one history of clients' operations for the linearizability check: three real processes, clients at each of them, and faults one
+ * after another.
+ */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

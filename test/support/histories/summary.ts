@@ -1,4 +1,4 @@
-/** How much a history proves: one that holds only failures proves nothing. */
+/** Counts the outcomes of the operations in a history of clients, because a history in which every operation failed proves nothing. */
 
 import type { History, Operation } from './history.js';
 

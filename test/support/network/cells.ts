@@ -1,4 +1,7 @@
-/** The cells of a table of clients and faults. They mostly wait, so several run at once, and each test awaits its own. */
+/**
+ * Runs the cases (cells) of a test matrix of network clients and faults. The cases mostly wait, so several run at once, and each test
+ * awaits its own case.
+ */
 
 import test from 'ava';
 import { needs } from '../needs.js';

@@ -1,4 +1,4 @@
-/** Each client of the clock, with a server that answers it. */
+/** Each network client that a node's clock uses, with a test server that answers the client. */
 
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The permission bits of files. */
+/** Reads the permission bits of a file, and sets the umask for one test. */
 
 import { statSync } from 'node:fs';
 import type { ExecutionContext } from 'ava';

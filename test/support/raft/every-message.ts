@@ -1,4 +1,4 @@
-/** What nodes say to each other: each kind of message, with small and with large numbers. Also the golden file's content. */
+/** An example of each kind of message between nodes, with small and with large numbers. The golden file holds the same messages. */
 
 import { clusterTag, type Sender } from '#raft/codec.js';
 import type { Message } from '#raft/core/messages.js';

@@ -1,6 +1,7 @@
 /**
- * Hints that a peer is quiet, from a host that cannot be relied on: most come when a peer is down or cut off, but some are missing, some are
- * never withdrawn, and some are about a leader that is well. They have their own random numbers, and go on while the world heals.
+ * Gives simulated Raft nodes unreliable hints that a peer has fallen silent. Most hints come when a peer is down or cut off, but some are
+ * missing, some are never withdrawn, and some are about a healthy leader. The hints have their own random numbers, and go on while the
+ * simulation heals its faults.
  */
 
 import { Prng } from '#raft/core/prng.js';

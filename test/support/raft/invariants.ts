@@ -1,5 +1,5 @@
 /**
- * What must hold in every world, checked as it happens. Each violation is a sentence; a world is good when there is
+ * Checks the Raft invariants at every step of a simulation. Each violation is reported as a sentence, and a simulation passes if there is
  * none. The names are those of the Raft literature (thesis 3.2).
  */
 

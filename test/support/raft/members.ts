@@ -1,4 +1,7 @@
-/** Memberships for tests, written short: a node's incarnation follows from its name, and from how often it was wiped. */
+/**
+ * Shorthands for Raft memberships in tests. A node's incarnation (the identity of its data directory) follows from its name and from how
+ * often it was wiped.
+ */
 
 import type { Learner, Membership, Voter } from '#raft/membership.js';
 import { incarnation, nodeId, type Incarnation } from '#raft/types.js';

@@ -1,4 +1,4 @@
-/** Memberships the slow and obvious way: sets of participants, by name and incarnation, and all their subsets. */
+/** A slow and obvious model of Raft quorums, for comparison in tests. It enumerates all subsets of the members, identified by name and incarnation. */
 
 import type { Membership, Voter } from '#raft/membership.js';
 

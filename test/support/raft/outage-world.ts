@@ -1,7 +1,8 @@
 /**
- * What an outage of the leader costs with the timers of `timing: wan`: whether an election follows, and how long nothing is committed. The
- * drivers and the clocks' `PeerMonitor`, which gives the hints, are the real ones. Consensus travels as on TCP, which repeats a lost segment
- * after 200 ms and a round trip, and doubles that wait each time. A lost datagram stays lost.
+ * Simulates an outage of the Raft leader with the timers of `timing: wan`, and measures whether an election follows and how long nothing is
+ * committed. The Raft drivers are the production code, and so is the clocks' `PeerMonitor`, which hints that a peer is silent. Raft
+ * messages travel as on TCP, which repeats a lost segment after 200 ms and a round trip, and doubles that wait each time. A lost datagram
+ * stays lost.
  */
 
 import type { NodeView } from '#clock/core/peer-relation.js';

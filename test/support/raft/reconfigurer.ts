@@ -1,6 +1,6 @@
 /**
- * The nemesis of memberships: asks the leader for changes of every kind, at any
- * moment, and empties disks, within what the memberships in force can survive.
+ * Injects membership faults into a Raft simulation. It asks the leader for changes of every kind at any moment, and wipes disks as far as
+ * the memberships in force can survive that.
  */
 
 import type { Learner, Membership, MembershipTarget, Voter } from '#raft/membership.js';

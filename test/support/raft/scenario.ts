@@ -1,6 +1,6 @@
 /**
- * One seed, one world, in two phases. Safety: faults of every kind while clients propose. Liveness: everything is
- * healed, and then a leader must be found, kept, and serve. Returns what happened, for the test and for the trace.
+ * Runs one seeded Raft simulation in two phases. The safety phase injects faults of every kind while clients propose. In the liveness phase
+ * all faults are healed, and a leader must be elected, stay and serve. Returns the outcome, for the test and for the trace.
  */
 
 import type { Membership } from '#raft/membership.js';

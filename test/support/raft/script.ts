@@ -1,6 +1,7 @@
 /**
- * Protocol stories as text. A script is a list of blocks: a comment or a verb with its arguments, then `----`, then
- * everything that the cores did because of it. A change of behaviour is a diff in prose; `REWRITE=1` writes it.
+ * Runs Raft test scenarios that are written as text scripts. A script is a list of blocks: a comment or a verb with its arguments, then
+ * `----`, then everything that the Raft cores did in response. A change of behaviour shows as a diff of that text, and `REWRITE=1` updates
+ * the scripts.
  *
  *     cluster 3              three cores, timers 50 / 300–600 ms; `seed` differs by node
  *     log n2 1 1 3           before the start: entries of these terms on the disk of n2, which is in the last of them

@@ -1,7 +1,6 @@
 /**
- * The smallest world there is: three cores, one at a time, everything in the order in which it was asked for. A power cut
- * strikes one node right after a given effect of the whole run, so that a loop over that number meets every instant at
- * which a node can die. Nothing is random.
+ * A minimal Raft simulation without randomness: three Raft cores run one at a time, and every effect happens in the order of its request. A
+ * power cut strikes one node right after the nth effect of the run, so a loop over n covers every instant at which a node can die.
  */
 
 import { checkConfig } from '#raft/core/config.js';

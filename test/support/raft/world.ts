@@ -1,6 +1,6 @@
 /**
- * A cluster of real drivers on virtual time, a virtual network and disks that forget what was not synced. One seed is
- * one world. Everything that happens is shown to a `Watcher`, which checks invariants (./invariants.ts).
+ * Simulates a cluster of production Raft drivers on virtual time, with a virtual network and disks that lose unsynced writes. A seed
+ * determines the whole run. Every event is passed to a `Watcher`, which checks invariants (./invariants.ts).
  */
 
 import { createRaft } from '#raft/driver.js';

@@ -1,4 +1,7 @@
-/** The rule for advice: the first command only reads, and a command that changes something follows its condition in the same sentence. */
+/**
+ * Checks the advice that the product prints: its first command must only read, and a command that changes something must follow its
+ * condition in the same sentence.
+ */
 
 const COMMAND =
   /(?<![\w./-])(?:(?:taactl|systemctl|chronyc) [a-z]+|taad (?:backup|build-rocksdb|fill-safe|move-ledger|recover|restore|--check-config)|journalctl|df)\b|(?<=`)(?:taad|taa-agent|rm|mv) /g;

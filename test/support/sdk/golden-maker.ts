@@ -1,4 +1,4 @@
-/** Made the golden report with its receipt, once. Its keys are random, so it refuses to replace them. */
+/** The program that made the SDK's golden report and its receipt. Its keys are random, so it refuses to replace existing files. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

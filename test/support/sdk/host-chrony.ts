@@ -1,4 +1,4 @@
-/** The chrony files of a pretended host, so that no test depends on those of the machine that runs it. */
+/** Gives tests fake chrony configuration files, so that no test depends on the chrony files of the machine that runs it. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

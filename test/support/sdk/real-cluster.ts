@@ -1,6 +1,6 @@
 /**
- * Nodes on real listeners with real TLS, whose sessions are scripted but whose certificates and receipts are genuine:
- * signed by the issuing keys of a genesis, in a tree, under a checkpoint of a majority.
+ * Nodes on real listeners with real TLS, whose sessions are scripted but whose certificates and receipts are genuine: signed by the issuing
+ * keys of a genesis, in a tree, under a checkpoint that a majority of the nodes has cosigned.
  */
 
 import type { ExecutionContext } from 'ava';

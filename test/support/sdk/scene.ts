@@ -1,4 +1,4 @@
-/** What the tests of a client with a scripted cluster have in common. */
+/** Shared set-up for tests that run the SDK's state machine against the scripted cluster of ./virtual-cluster.ts. */
 
 import { durNs } from '#base/time/types.js';
 import { S, VirtualCluster, VirtualTsa, policy } from './virtual-cluster.js';

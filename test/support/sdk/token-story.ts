@@ -1,4 +1,4 @@
-/** The tokens of one TSA and what becomes of them, in virtual time and against a scripted cluster that knows the truth. */
+/** Simulates a TSA that records its tokens at a scripted cluster, in virtual time. The cluster knows which tokens were truly recorded. */
 
 import { durNs } from '#base/time/types.js';
 import { isConfirmedList } from '#evidence/token-lists.js';

@@ -1,6 +1,6 @@
 /**
- * A scripted cluster and a client in virtual time: what a TSA sees of the TAA, with the faults that a story asks for.
- * The client is the production state machine; only its effects are carried out by this world.
+ * A scripted cluster and an SDK client in virtual time, with the faults that a test asks for. The client is the production state machine,
+ * and this simulation only carries out its effects.
  */
 
 import { DisciplinedClock } from '#sdk/core/disciplined-clock.js';

@@ -1,4 +1,4 @@
-/** Many worlds: runs a range of seeds and sums up what happened in them. */
+/** Runs the simulator for a range of seeds, and sums up the results. */
 import { runScenario } from '../raft/scenario.js';
 import { clockFaults } from './description.js';
 import { runSeed } from './world.js';

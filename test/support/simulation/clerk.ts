@@ -1,6 +1,6 @@
 /**
- * Who keeps the papers of a world: replaces and erases the contacts of its subscriber, opens and closes entries of the register,
- * interrupts the service for a moment, and raises and changes doubts. She gives each order once, to whichever node serves, and goes by what that node knows.
+ * A simulated clerk who replaces and erases a subscriber's contacts, opens and closes entries of the register, briefly suspends the
+ * service, and raises and changes doubts. The clerk gives each order once, to whichever node serves, and relies on that node's state.
  */
 import type { StateMachine } from '#state-machine/api.js';
 import type { Order } from '#state-machine/orders/index.js';

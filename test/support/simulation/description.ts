@@ -1,6 +1,6 @@
 /**
- * A world as data: everything that varies between worlds, drawn from one seed before anything happens. A description
- * replays exactly; the shrinker looks for the smallest one that still fails.
+ * Describes one simulated run (a world) as data: everything that varies between runs is drawn from one seed before the run starts. A
+ * description replays exactly, and ./shrink.ts looks for the smallest description that still fails.
  */
 import type { ConfirmBy } from '#state-machine/model.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '#state-machine/state.js';

@@ -1,6 +1,6 @@
 /**
- * Carries out the faults of a description, and undoes them: after their time, or all at once when the world heals. Whatever
- * a fault needs beyond its description (a victim, say) is drawn from a generator of its own, so that leaving one fault out
+ * Injects the faults that a simulation's description (./description.ts) lists, and undoes them after their duration, or all at once in the
+ * healing phase. Each fault draws its further choices, such as its victim, from its own random generator, so that leaving one fault out
  * does not change the others.
  */
 import { clusterTag, encodeMessage } from '#raft/codec.js';

@@ -1,4 +1,4 @@
-/** How a simulated cluster is born, and the acts of its administrator. */
+/** Builds the genesis of a simulated cluster, and the signed orders of its administrator. */
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { statementOf, type Order } from '#state-machine/orders/index.js';
 import { deviceIdOf } from '#state-machine/orders/register-client.js';

@@ -1,7 +1,7 @@
 /**
- * `node …/hunt.js consensus|nodes|recoveries BASE…`: how many seeds from each base on it takes until a world breaks an invariant.
- * Run in an altered build it says how soon a mutant is caught; in the true one it must find nothing. Prints one JSON
- * array, with null where none of the seeds did.
+ * `node …/hunt.js consensus|nodes|recoveries BASE…`: counts the seeds, from each starting seed BASE on, until a simulation breaks an
+ * invariant. In a build with a planted bug, the count shows how soon the bug is caught. In the unaltered build, no seed may fail. Prints
+ * one JSON array, with null for a base from which no seed failed.
  */
 import { runScenario } from '../raft/scenario.js';
 import { describeRecovery } from './description.js';

@@ -1,6 +1,6 @@
 /**
- * Known bugs of other systems, brought back in copies of the compiled program: each replaces one expression. What ships
- * has no switch for any of them. The simulator must catch each of `mutants`; docs/internals/testing.md says how soon.
+ * Known bugs of other systems, planted in copies of the compiled program: each replaces one expression. The product has no switch for any
+ * of them. The simulator must catch each of `mutants`; docs/internals/testing.md says how soon.
  *
  * Ids name the pitfall: E elections, L log and durability, M membership, R reads, C clients; O what is our own; K controls.
  */

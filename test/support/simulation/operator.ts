@@ -1,6 +1,6 @@
 /**
- * The administrator of a world: orders members in and out, replaces some by others, one order after another, and
- * replaces what is lost for good. He knows only what serving nodes tell him, and asks again when he gets no answer.
+ * A simulated administrator who adds, removes and replaces members, one order after another, including members that are lost for good. The
+ * administrator knows only what serving nodes report, and asks again after getting no answer.
  */
 import type { Order } from '#state-machine/orders/index.js';
 import { sha256 } from '#base/crypto.js';

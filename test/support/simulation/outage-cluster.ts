@@ -1,4 +1,7 @@
-/** Three whole nodes next door to their reference, which can fall silent. Their clocks obey the policy, and record what a host records. */
+/**
+ * Three whole simulated nodes, for tests of an outage of the reference, to which they have a short network path. Their clocks obey the
+ * policy, and write the same records as in production.
+ */
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { CborMap, CborValue } from '#base/cbor.js';
 import type { ClockEvent } from '#clock/core/events.js';

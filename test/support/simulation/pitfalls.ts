@@ -1,6 +1,6 @@
 /**
- * Known bugs that no mutant brings back, and what keeps each out. Ids name the pitfall as in mutants.ts: E elections, L log and
- * durability, M membership, R reads, C clients; T the simulators themselves.
+ * Lists the known bugs of consensus systems that ./mutants.ts does not plant, each with the design or test that prevents it. Ids name the
+ * pitfall as in mutants.ts: E elections, L log and durability, M membership, R reads, C clients; T the simulators themselves.
  */
 export interface Pitfall {
   readonly id: string;

@@ -1,19 +1,19 @@
 /**
- * PromiseHolds: what a clock promises contains the truth. It rests on three assumptions: the reference serves UTC, which
- * does not step; the oscillator keeps within ρ of the rate that the bound assumes; the host does not sleep. Processes that
- * stand still and paths of any delay and asymmetry break none of them.
+ * Checks the invariant PromiseHolds: the interval that a simulated clock states contains the true time. The invariant rests on three
+ * assumptions: the reference serves UTC, which does not step; the oscillator keeps within ρ of the rate that the bound assumes; the host
+ * does not sleep. Paused processes and paths of any delay and asymmetry break none of them.
  *
- *  - While no fault of the world has broken one in the life of the process, the truth is inside, always.
- *  - A sleep is no excuse: the clock is told before anybody can read it, and knows nothing from then on.
- *  - From the instant at which another one breaks, nothing is promised, until the clock had a sample from an exchange that
- *    began after the assumption held again: the first, or the second if it found the first one suspect.
- *  - From that sample on the truth is inside if the clock had started anew, as it does after every contradiction. A clock
- *    that had not, because nothing could contradict, keeps a bound that overlaps with the sample: then the truth is
- *    out by no more than this sample's own interval is wide, and once it has been inside, it stays there.
- *  - A rate that was learnt from samples of the fault may still be assumed: then the assumption is broken in this process
- *    for as long, and the truth is out by no more than the last sample's width and what that rate has added since.
+ *  - While no fault has broken an assumption in the life of the process, the interval always contains the true time.
+ *  - A sleep of the host is no excuse: the clock learns of the sleep before anybody can read the time, and then discards its estimate.
+ *  - Once one of the other two assumptions breaks, nothing is promised until the clock has a sample from an exchange that began after
+ *    the assumption held again. That is the first such sample, or the second if the clock found the first suspect.
+ *  - From that sample on, the interval contains the true time if the clock had started anew, as it does after every contradiction. A
+ *    clock that met no contradiction keeps a bound that overlaps the sample. Its interval then misses the true time by at most the width
+ *    of the sample's own interval, and once the true time is inside, it stays inside.
+ *  - The clock may still assume a rate that it learnt from samples taken during the fault. For that long the assumption stays broken in
+ *    this process, and the interval misses the true time by at most the last sample's width plus the drift of that rate since then.
  *
- * A release by an operator, and a new epoch that keeps the bound, end nothing of this.
+ * These rules still apply after a release by an operator, and in a new epoch that keeps the bound.
  */
 import { demand } from './violation.js';
 

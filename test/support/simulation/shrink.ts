@@ -1,6 +1,6 @@
 /**
- * Makes a failing world smaller for as long as it fails in the same way: fewer faults, fewer clients and nodes, a calmer
- * network, a shorter life. What is left is what the failure needs.
+ * Shrinks a failing simulation for as long as it fails in the same way: fewer faults, fewer clients and nodes, a calmer network, a shorter
+ * run. The result holds only what the failure needs.
  */
 import { OLDEST_VERSION } from '#state-machine/state.js';
 import type { WorldDescription } from './description.js';

@@ -1,6 +1,6 @@
 /**
- * One node of a world: a host with its disk and oscillator, on which processes of the production node core live and die.
- * Everything that a process touches belongs to one life; after its death nothing of it has an effect.
+ * One simulated node: a host with its disk and oscillator, on which processes of the production node core start and crash. All timers and
+ * I/O of a process belong to one `Life`, and have no effect after the process has died.
  */
 import type { TransitionEvent } from '#clock/core/events.js';
 import { NodeCore, type NodeCoreHooks } from '#node/core/node.js';

@@ -1,7 +1,7 @@
 /**
- * A simulated TSA: asks whatever node it reaches for audits, answers probes with its own clock (whose true error the
- * world knows), signs its readings, keeps every receipt, and goes to the next node when one falls silent. What it had
- * asked there it asks again here, under the same number: a request has one outcome, wherever it is asked.
+ * A simulated TSA. It asks any reachable node for audits, answers probes from its own clock, whose true error the simulator knows, signs
+ * its readings, and keeps every receipt. When a node falls silent, the TSA repeats its open request at the next node under the same number,
+ * because a request has one outcome at whichever node it is made.
  */
 import { taiNs } from '#base/time/types.js';
 import { encode } from '#base/cbor.js';

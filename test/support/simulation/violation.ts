@@ -1,4 +1,4 @@
-/** What a world is stopped by: an invariant that did not hold, and what contradicted it. */
+/** The error that ends a simulation. It names the violated invariant and the facts that contradict the invariant. */
 export class Violation extends Error {
   override readonly name = 'Violation';
   readonly invariant: string;

@@ -1,7 +1,7 @@
 /**
- * One simulated world: whole nodes, their disks, network and clocks, TSAs with and without a right clock, clients that
- * append, and a plan of faults, all from one description. A safety phase with faults, then a healed phase in which the
- * cluster must serve and all nodes must become equal.
+ * Runs one simulation (a world) from its description: whole nodes with their disks, network and clocks, TSAs with right and wrong clocks,
+ * clients that append, and a plan of faults. A safety phase with faults comes first. In the healed phase that follows, the cluster must
+ * serve and all nodes must become equal.
  */
 import { checkpointPolicy, logOrigin } from '#evidence/log/checkpoint-policy.js';
 import { profiles } from '#clock/core/profile.js';

@@ -1,6 +1,6 @@
 /**
- * A client that appends laboratory records: cheap load, and the witness of durability. Each record is unique. What was
- * acknowledged must be in the log at the place that the answer names, for ever; what was not may be there or not.
+ * A simulated client that appends unique filler records, as cheap load and as a check of durability. An acknowledged record must stay in
+ * the log for ever, at the index that the acknowledgement names. An unacknowledged record may be in the log or not.
  */
 import type { CommandResult } from '#node/core/proposing/proposals.js';
 import type { Prng } from './prng.js';

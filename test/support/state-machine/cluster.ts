@@ -1,6 +1,6 @@
 /**
- * A state machine with everything that it needs and nothing behind it: cheap signatures, a cheap statement codec, and a
- * tree that is only counted. Commands go in by name; what came of them comes out.
+ * Drives a state machine in tests without nodes, Raft or storage. Signatures and the statement codec are cheap stand-ins, and the Merkle
+ * tree only counts its leaves. A test proposes commands and gets their results.
  */
 
 import {

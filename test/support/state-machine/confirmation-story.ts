@@ -1,4 +1,4 @@
-/** Comparisons and confirmations as nodes tell of them. */
+/** Builds the node commands that report a clock comparison, and that confirm an audit's measurement. */
 
 import { durNs } from '#base/time/types.js';
 import type { Cluster } from './cluster.js';

@@ -1,4 +1,4 @@
-/** A state machine whose people and nodes have real keys: for what is judged outside of it, by verifiers and auditors. */
+/** A test state machine whose people and nodes have real keys, so that verifiers and auditors can check its records. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { statementOf, type Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** Clusters whose people change, whose state machine is raised, and whose majority is lost. */
+/** Helpers for state machine tests that appoint people, raise the state machine version, and recover from the loss of most nodes. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { orderToBeSigned } from '#evidence/orders.js';

@@ -1,4 +1,4 @@
-/** Random but mostly sensible commands from one seed: what a cluster with trouble in it might commit. */
+/** Generates random but mostly sensible commands from one seed, such as a cluster with many faults might commit. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { orderToBeSigned } from '#evidence/orders.js';

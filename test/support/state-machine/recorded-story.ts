@@ -1,6 +1,6 @@
 /**
- * A whole story in one file: what was committed, and which records and which state came of it. It is replayed from the
- * file alone, so that the program that told it may change.
+ * Encodes and replays golden histories. One file holds the committed commands, and the records and state that resulted. The replay needs
+ * only that file, so the test that generated the commands may change.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A device that states what it checks, and lists its tokens, at a state machine with cheap signatures. */
+/** Helpers for state machine tests in which a device reports its interlock's checks and sends token lists. The signatures are cheap stand-ins. */
 
 import { concat } from '#base/bytes.js';
 import { decode, encode, type CborMap } from '#base/cbor.js';

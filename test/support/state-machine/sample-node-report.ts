@@ -1,4 +1,4 @@
-/** The daily report of a node at which all is as it should be. */
+/** A sample daily report of a healthy node. */
 
 import type { NodeReport } from '#state-machine/members/node-report.js';
 import { durNs } from '#base/time/types.js';

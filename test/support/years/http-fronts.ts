@@ -1,4 +1,7 @@
-/** What stands around a TSA that moves: a load balancer, its clients, and an outside service that signs with ML-DSA. */
+/**
+ * HTTP helpers for tests in which a TSA moves to another TAA: a load balancer, its clients, and an outside time-stamping service that signs
+ * with ML-DSA.
+ */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,4 +1,4 @@
-/** An operator who knows no procedure: they run the command lines that the programs print, and only fill in the placeholders. */
+/** Plays an operator who knows no procedure, and only runs the command lines that the programs print, with the placeholders filled in. */
 
 import { until } from '../cluster/until.js';
 import type { ProductionCluster } from './production-cluster.js';

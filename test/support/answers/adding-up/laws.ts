@@ -1,4 +1,4 @@
-/** What a reader may be told, whichever files a sender has chosen or changed. */
+/** Checks the rules that a verifier's answer must obey, whichever evidence files the sender of a document has chosen or changed. */
 
 import { nodeVerifier } from '#base/crypto.js';
 import { DAY, taiNs } from '#base/time/types.js';

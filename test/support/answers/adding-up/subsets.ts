@@ -1,4 +1,4 @@
-/** Chooses the subsets of a sender's files that a test tries: a sample by default, and every subset with `npm test -- --all`. */
+/** Chooses which subsets of the evidence files for a token a test tries: a sample by default, and every subset with `npm test -- --all`. */
 
 import { runs } from '../../runs.js';
 

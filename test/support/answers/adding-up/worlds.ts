@@ -1,6 +1,6 @@
 /**
- * Stories of one TSA with two TAAs, and the genuine files that a sender can have collected in them. Each story states the truth about its
- * tokens from what it has let happen, and asks no code of the product.
+ * Scenarios of one TSA with two TAAs, and the genuine evidence files that the sender of a document can have collected in them. Each
+ * scenario states the truth about its tokens from its own events, and asks no code of the product.
  */
 
 import { DAY, HOUR, MINUTE, type TaiNs } from '#base/time/types.js';

@@ -1,6 +1,7 @@
 /**
- * Plays a hostile sender against every interface that takes evidence files. The sender has only genuine files. The sender chooses their
- * devices and dates and removes records (./stock.ts), and then chooses their names, their forms and their damage (./forms.ts).
+ * Tests every interface that takes evidence files against a simulated sender who wants to mislead the verifier with genuine files only. The
+ * sender chooses the files' devices and dates and removes records (./stock.ts), and then chooses the files' names, packaging and damage
+ * (./forms.ts).
  */
 
 import { Prng } from '../../simulation/prng.js';

@@ -1,4 +1,4 @@
-/** What a sender and a reader have when they disagree about one token. ./worlds.ts and ./histories.ts make such disputes. */
+/** The type `Dispute`: one token, and the evidence that its sender and its recipient each hold. ./worlds.ts and ./histories.ts generate disputes. */
 
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { encodeProofFile } from '#verifier/index.js';

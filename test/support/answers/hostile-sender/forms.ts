@@ -1,4 +1,7 @@
-/** The sender's choices beyond the records: names, loose or packed forms, damage, ZIP files, and documents that pose as evidence. */
+/**
+ * Chooses how a hostile sender presents evidence files: their names, loose or packed, damaged, in ZIP files, or beside documents that pose
+ * as evidence.
+ */
 
 import { bytesOf } from '#base/bytes.js';
 import { recogniseEvidence } from '#evidence/file-kinds.js';

@@ -1,4 +1,7 @@
-/** Makes a dispute from a seeded history of one TSA. Unlike a world, a history takes a moment to tell, and may end with the TAA's closing. */
+/**
+ * Generates a disputed token and its evidence (./dispute.ts) from a seeded history of one TSA. A history runs much faster than a full
+ * simulation, and may end with the TAA's closing.
+ */
 
 import { bytesOf } from '#base/bytes.js';
 import { HOUR, MINUTE, taiNs } from '#base/time/types.js';

@@ -1,10 +1,10 @@
 /**
- * The laws of the examination, checked on what each interface says about the same files:
+ * Checks these rules on the results that each verifying interface gives for the same files from a hostile sender:
  *
  * 1. The interfaces give the same answer and the same next step.
- * 2. No document leaves the check, and every other file is named.
- * 3. No file of the sender hides the Yes of the reader's own evidence.
- * 4. Neither does a ZIP file.
+ * 2. No document is left out of the check, and every other file is named in the result.
+ * 3. No file of the sender hides the Yes of the recipient's own evidence.
+ * 4. No ZIP file hides that Yes either.
  * 5. The exit code agrees with the next step.
  */
 

@@ -1,4 +1,7 @@
-/** `npm run answers:sender`: plays the hostile sender in many histories and worlds, or with `--histories` only in the former. Exit status 1 means a violation. */
+/**
+ * `npm run answers:sender`: tests the verifiers against a sender who chooses evidence files to mislead them. It runs many generated
+ * histories and full simulations, or only histories with `--histories`. Exit status 1 means a violation.
+ */
 
 import { CommandLine } from '../../command-line.js';
 import { HostileSender } from './check.js';

@@ -1,4 +1,7 @@
-/** Ways in which one interface sorts or merges files by rules of its own. The hostile sender must notice each. */
+/**
+ * Planted bugs by which one verifying interface sorts or merges files differently from the other interfaces. The check in ./check.ts must
+ * find each bug.
+ */
 
 import type { Alteration } from '../../cluster/builds/altered-build.js';
 

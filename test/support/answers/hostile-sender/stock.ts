@@ -1,4 +1,4 @@
-/** The genuine files that a sender can collect about a token in a world, and the sender's random choices among them. */
+/** Collects the genuine evidence files that a sender can get about a token in a simulation, and makes the sender's random choice among them. */
 
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { openMomentFile } from '#evidence/moment/files.js';

@@ -1,6 +1,7 @@
 /**
- * Which tokens may get another answer from the final export than from the cluster. Each rule follows from how the export is made, and reads
- * only the facts of the world. The number of tokens that meet a rule is the ceiling of its count.
+ * Rules that say which tokens may get a different answer from a closed TAA's final export than from the running cluster. Each rule follows
+ * from how the export is made, and reads only the facts of the simulation. No more answers may differ than there are tokens that meet a
+ * rule.
  */
 
 import { MS } from '../../simulation/units.js';

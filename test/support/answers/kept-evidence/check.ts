@@ -1,6 +1,7 @@
 /**
- * Checks the files that people keep from a world whose log nobody rewrites. No two doubts files contradict each other, `audit verify` objects
- * to exactly those whose records a recovery has lost, and the files of the final export give each recorded token the cluster's answer.
+ * Checks the evidence files that people keep from a simulated cluster whose log nobody rewrites. No two doubts files contradict each other.
+ * `audit verify` objects to exactly those files whose records a recovery has lost. The final export gives each recorded token the cluster's
+ * answer.
  */
 
 import { evidenceAssembler } from '#operations/auditor/coverage/evidence-files.js';

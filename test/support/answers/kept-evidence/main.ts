@@ -1,4 +1,7 @@
-/** `npm run answers:kept`: checks kept doubts files and the final export in many worlds. Exit status 1 means a violation. */
+/**
+ * `npm run answers:kept`: checks, in many simulations, the doubts files that people have kept and the TAA's final export. Exit status 1
+ * means a violation.
+ */
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

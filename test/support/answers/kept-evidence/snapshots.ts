@@ -1,4 +1,4 @@
-/** Keeps what each node of a world would serve while the world runs, also a node that lags, and records that a recovery will lose. */
+/** Takes snapshots of the log that each simulated node would serve during a run. They include lagging nodes, and records that a recovery will lose. */
 
 import type { DetachedBody } from '#audit/types.js';
 import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';

@@ -1,4 +1,4 @@
-/** What truly happened in a world. Nothing in this folder runs code of the product. */
+/** The types that describe what truly happened in a simulation, for the test oracle. Nothing in this folder runs code of the product. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { S } from '../../simulation/units.js';

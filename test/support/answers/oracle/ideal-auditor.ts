@@ -1,6 +1,6 @@
 /**
- * What an auditor without bugs would have found out about the clocks of a world, and put on record. It asks as often as the policy
- * demands, and is hindered only by the obstacles that the world itself has set up.
+ * Computes the clock errors that an auditor without bugs would have found and recorded in a simulation. This ideal auditor checks as often
+ * as the policy demands, and is hindered only by the obstacles that the simulation itself has set up.
  *
  * A *window* is a period without obstacles that is long enough for one check, whatever the phase of its schedule. An error is *shown* by
  * each window in which it exceeds the limit by more than a round trip, and by each token on the wire that contradicts the true time:

@@ -1,4 +1,4 @@
-/** Decides from the facts of a world whether an answer about a token is true, and whether an exception covers a wrong Yes. */
+/** Decides from the facts of a simulation whether an answer about a token is true, and whether a known exception excuses a wrong Yes. */
 
 import { MS, S } from '../../simulation/units.js';
 import { marginOf, type Description } from '../description.js';

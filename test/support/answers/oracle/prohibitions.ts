@@ -1,4 +1,4 @@
-/** What forbade a device to issue, by the orders, leases and registrations of its world. */
+/** Computes when a simulated device was forbidden to issue, from the orders, leases and registrations of the simulation. */
 
 import { contains, type Fact, type Period, type Token } from './facts.js';
 

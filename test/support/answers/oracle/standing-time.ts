@@ -1,4 +1,7 @@
-/** What may count from the standing time of an outage of the clocks, although it happened later (docs/guides/audit/trust.md). */
+/**
+ * Computes the earliest time from which each simulated event may count. While the TAA's clocks are out, cluster time is frozen, so some
+ * events are dated earlier than they happened (docs/guides/audit/trust.md).
+ */
 
 import { S } from '../../simulation/units.js';
 import { contains, type ClockOutage, type Fact, type Facts } from './facts.js';

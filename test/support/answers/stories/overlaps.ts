@@ -1,4 +1,4 @@
-/** Events that begin together with the first fault of a world, and reach into it. */
+/** Simulated events that begin together with the first fault of a simulation, and so overlap that fault. */
 
 import { MS, S } from '../../simulation/units.js';
 import type { Overlap } from '../description.js';

@@ -1,4 +1,4 @@
-/** The loss of every site, and the recovery from a backup. */
+/** Simulates the loss of every site, and the recovery from a backup. */
 
 import { activeStaff } from '#state-machine/orders/release-held.js';
 import { equalBytes } from '#base/bytes.js';

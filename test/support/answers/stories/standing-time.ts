@@ -1,4 +1,4 @@
-/** All clocks of the TAA, or only the leader's, stop serving. Cluster time stands still, while TSAs, people and thieves go on. */
+/** Simulates an outage of all the TAA's clocks, or only of the leader's. Cluster time is frozen, while TSAs, people and key thieves go on acting. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { coveringSince, type EntryTime } from '#operations/procedures/theft-start.js';

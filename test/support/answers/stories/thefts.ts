@@ -1,4 +1,4 @@
-/** Stolen keys of units, devices and nodes. */
+/** Simulates thefts of the keys of units, devices and nodes. */
 
 import { MS, S } from '../../simulation/units.js';
 import { issuingKeyOf, reason } from '../cluster.js';

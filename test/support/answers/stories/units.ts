@@ -1,4 +1,4 @@
-/** Units that are used or claimed without being valid for the device. */
+/** Simulated events in which a device uses or claims a time-stamping unit that is not valid for that device. */
 
 import { S } from '../../simulation/units.js';
 import { Host } from '../host.js';

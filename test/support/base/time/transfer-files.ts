@@ -1,4 +1,4 @@
-/** Files of time laboratories in their published layouts, with invented values. */
+/** Writes the files that time laboratories publish (CGGTTS, Circular T, the leap-second list) in their real layouts, with invented values. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
 

@@ -1,4 +1,4 @@
-/** The least that passes for the answer to an NTP request, for tests of the time stamps around it. */
+/** Builds a minimal answer to an NTP request, for tests of the kernel's time stamps on packets. */
 
 /** The answer returns the request's nonce. Its last 16 bytes are free for the test. */
 export function echoOf(request: Buffer): Buffer {

@@ -1,4 +1,7 @@
-/** What can go wrong. An event only begins its trouble and returns, so the next event meets that trouble. */
+/**
+ * The faults that the simulations of overlapping clock faults combine. An event only starts its fault and returns, so the next event
+ * overlaps that fault.
+ */
 
 import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { NICT_ADDRESSES } from '../distant-site.js';

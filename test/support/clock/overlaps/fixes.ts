@@ -1,4 +1,7 @@
-/** The rules against two faults at once, each taken out of a copy of the compiled program, and where the sweep must then find what. */
+/**
+ * Mutants that each remove one of the clock's defences against two simultaneous faults from a copy of the build. Each names the scenarios
+ * to search, and the fault that must show there.
+ */
 
 import type { Alteration } from '../../cluster/builds/altered-build.js';
 import { core } from '../service/fixes.js';

@@ -1,10 +1,10 @@
 /**
- * Judges the outcome of a scene by the same rules, whatever its events:
+ * Judges the outcome of a simulated scenario (a scene) of overlapping clock faults. The rules are the same for all events:
  *
- * - No interval misses the truth, beyond the excuses below. The sizes of excuses that meet add up.
- * - With two monitors, no majority stays false for long, whatever its excuse.
- * - With two monitors and a lost site, the end of a dispute never makes the other two sites false by more than 20 ms.
- * - No vote stays open while nobody answers.
+ * - No clock's interval misses the true time by more than the excuses below allow. Overlapping excuses add up.
+ * - With two monitors, no majority of the clocks stays wrong for long, whatever its excuse.
+ * - With two monitors and a lost site, resolving a contradiction between the other two clocks never makes them wrong by more than 20 ms.
+ * - No vote among the reference's addresses stays open while no address answers.
  * - An hour after the healing, each node audits or asks for a person. An hour after the first release, each node audits.
  */
 

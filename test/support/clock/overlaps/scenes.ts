@@ -1,4 +1,7 @@
-/** The scenes of the sweep. A scene's name says all about it: in `public,partition,300,jump1000`, the jump comes after 300 s. */
+/**
+ * Lists the scenarios of overlapping clock faults. A name defines its scenario: in `public,partition,300,jump1000`, the jump comes 300 s
+ * after the partition.
+ */
 
 import { createHash } from 'node:crypto';
 import { profiles } from '#clock/core/profile.js';

@@ -1,4 +1,4 @@
-/** Plays many scenes, and sums up what was a fault, and what was excused. */
+/** Runs many scenarios of overlapping clock faults, and sums up the violations and the excused errors. */
 
 import { HOUR, NS_PER_MS } from '#base/time/types.js';
 import { SITES } from '../three-sites.js';

@@ -1,5 +1,5 @@
 /**
- * Plays one scene, and measures what happens. ./oracle.ts judges the outcome.
+ * Simulates one scenario of overlapping clock faults, and measures what happens. ./oracle.ts judges the outcome.
  *
  *   warm-up ─ event ─ gap ─ event ─ 110 minutes ─ everything heals ─ an hour ─ people release whoever asks ─ all audit
  */

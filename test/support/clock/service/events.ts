@@ -1,6 +1,6 @@
 /**
- * What happens to clocks in ordinary use, and what each event justifies. A *condition* lasts, and overlaps everything else. *Episodes*
- * follow each other. A seed draws one event alone, or several together.
+ * The ordinary events that can happen to simulated clocks, each with the loss of service that it excuses. A *condition* lasts, and overlaps
+ * everything else. *Episodes* follow each other. A seed draws one event alone, or several together.
  */
 
 import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';

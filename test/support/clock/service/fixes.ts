@@ -1,4 +1,4 @@
-/** The rules that keep a clock in service, each taken out of a copy of the compiled program, and the fault that the worlds must then find. */
+/** Mutants that each remove one rule that keeps a clock in service from a copy of the build, with the fault that the simulations must then find. */
 
 import type { Alteration } from '../../cluster/builds/altered-build.js';
 import type { EventName } from './events.js';

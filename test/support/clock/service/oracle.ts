@@ -1,7 +1,7 @@
 /**
- * Judges one site as its subscribers and its operator would: was its interval true, did it audit, did a person have to act, and was honest
- * time doubted? Each fault counts unless an event of the world has excused it beforehand. The oracle knows the true time, and reads only
- * what a node publishes.
+ * Judges one simulated site as its subscribers and its operator would: did its clock's interval contain the true time, did it audit, did a
+ * person have to act, and was honest time doubted? Each fault counts unless an event of the simulation has excused it beforehand. The
+ * oracle knows the true time, and reads only what a node publishes.
  */
 
 import type { ClockEvent } from '#clock/core/events.js';

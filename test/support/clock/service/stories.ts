@@ -1,4 +1,7 @@
-/** For tests that tell one story in a world of ./world.ts, whose oracle fails them for whatever the story has not excused. */
+/**
+ * Helpers for tests that script one scenario in the clock simulation of ./world.ts. The oracle fails such a test for any fault that the
+ * script has not excused.
+ */
 
 import type { AnomalyCode } from '#clock/core/events.js';
 import { HOUR, NS_PER_MS } from '#base/time/types.js';

@@ -1,4 +1,7 @@
-/** For stories of a dispute: Osaka is down, and the other two sites go on. A story fails if a clock that audits misses the true time. */
+/**
+ * Simulates three sites of which one, Osaka, is down, for tests in which the two remaining clocks contradict each other. A test fails if a
+ * clock that audits misses the true time.
+ */
 
 import type { DisciplineStatus } from '#clock/core/discipline.js';
 import { MINUTE, NS_PER_S } from '#base/time/types.js';

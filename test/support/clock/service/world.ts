@@ -1,6 +1,6 @@
 /**
- * A cluster of three clocks with the generated configuration, to which the events of ./events.ts happen. Every ten seconds ./oracle.ts
- * judges each site. The first fault ends the world.
+ * Simulates a cluster of three clocks with the generated configuration, to which the events of ./events.ts happen. Every ten seconds
+ * ./oracle.ts judges each site. The first fault ends the simulation.
  */
 
 import { MINUTE, NS_PER_S, type TaiNs } from '#base/time/types.js';

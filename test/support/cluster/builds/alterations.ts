@@ -1,4 +1,4 @@
-/** What the tests of real processes change in their [copy of the build](altered-build.ts). */
+/** The code replacements that tests of real processes make in their [copy of the build](altered-build.ts). */
 
 import type { Alteration } from './altered-build.js';
 

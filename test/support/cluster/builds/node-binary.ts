@@ -1,4 +1,4 @@
-/** Older versions of Node, for the refusal of such a Node. npm has the official binaries, so nothing is installed. */
+/** Fetches older versions of Node.js, for tests that the programs refuse them. npm has the official binaries, so nothing is installed. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';

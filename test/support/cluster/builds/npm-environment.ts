@@ -1,4 +1,7 @@
-/** The programs under test run without the machine's own roots of trust (scripts/test.js); npm may need them to reach its registry. */
+/**
+ * The environment for running npm in tests. It restores the machine's extra CA certificates, which scripts/test.js hides from the programs
+ * under test, because npm may need them to reach its registry.
+ */
 
 const { TAA_TEST_EXTRA_CA_CERTS: roots } = process.env;
 

@@ -1,6 +1,6 @@
 /**
- * The program of a release, built from this repository's history: what people installed, wrote programs against, and
- * filled data directories with. Needs a clone that has this commit (not a shallow one).
+ * Builds an earlier release from this repository's git history, for tests of compatibility with its programs, libraries and data
+ * directories. The clone must have the release's commit, so a shallow clone does not do.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** Makes the golden files with doubts, and a supplement: `node dist/test/support/evidence/golden/answer-golden-maker.js DIR`. Published files are never made again. */
+/**
+ * Makes the golden files that hold doubts, and a golden supplement: `node dist/test/support/evidence/golden/answer-golden-maker.js DIR`.
+ * Published files are never made again.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

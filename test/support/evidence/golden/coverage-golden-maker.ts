@@ -1,4 +1,4 @@
-/** Wrote the golden evidence file and its index once. It never replaces a file. */
+/** The program that wrote the golden evidence file and its index. It never replaces an existing file. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { generateKey } from '#platform/pki/signer.js';

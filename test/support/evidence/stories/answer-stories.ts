@@ -1,4 +1,4 @@
-/** A TSA with a token that everything vouches for, and what may be found out about it later. */
+/** A test TSA with a token that all evidence supports, and later discoveries that can put the token in doubt, such as stolen keys. */
 
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';

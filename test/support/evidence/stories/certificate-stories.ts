@@ -1,4 +1,4 @@
-/** Certificates with their receipts, honest ones and such as a thief of keys could make, with what verifiers must say of them. */
+/** Test certificates with their receipts, each with the result that verifiers must give. Some are honest, and some are forged with stolen keys. */
 
 import { encode } from '#base/cbor.js';
 import { trustOfGenesis, type BundleRefusalCode } from '#evidence/certificate/bundle.js';

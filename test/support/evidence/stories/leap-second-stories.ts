@@ -1,4 +1,7 @@
-/** Confirmed tokens from just after the end of a month, whose evidence has no audit of the new month. Two verifiers are tested with these. */
+/**
+ * Scenarios with confirmed tokens from just after the end of a month, when a leap second is possible. The evidence has no audit of the new
+ * month. Two verifiers are tested with these scenarios.
+ */
 
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { readInstant } from '#platform/files/written-instant.js';

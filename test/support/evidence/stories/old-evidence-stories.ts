@@ -1,4 +1,7 @@
-/** Evidence that was fetched while a TSA was forbidden to issue, with the answer that a later token must get from it. For both verifiers. */
+/**
+ * Scenarios in which evidence was fetched while a TSA was forbidden to issue, each with the answer that a later token must get from that
+ * evidence. They test the TypeScript and Python verifiers.
+ */
 
 import { isDoubtsFile } from '#evidence/moment/files.js';
 import type { Answer } from '#verifier/index.js';

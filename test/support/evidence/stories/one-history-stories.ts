@@ -1,4 +1,7 @@
-/** Stories about a log that was copied, and about outside dates. Both verifiers are tested with them. */
+/**
+ * Scenarios in which a copy of the log has diverged from the original, and scenarios about the dates that anchors prove. They test the
+ * TypeScript and Python verifiers.
+ */
 
 import { HOUR, taiNs } from '#base/time/types.js';
 import { nodeVerifier, type Answer } from '#verifier/index.js';

@@ -1,4 +1,7 @@
-/** Honest brackets of other moments beside a token's own, with the answer that the token must get from them. For both verifiers. */
+/**
+ * Scenarios in which a verifier gets genuine brackets of other moments beside the token's own bracket, each with the answer that the token
+ * must get. They test the TypeScript and Python verifiers.
+ */
 
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { taiNs } from '#base/time/types.js';

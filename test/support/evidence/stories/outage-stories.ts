@@ -1,4 +1,7 @@
-/** What can lie between a token and its late record. Times are seconds from the token's `genTime`. */
+/**
+ * Scenarios in which a token is recorded late, with the outages and other events between its issue and its record. Times are seconds from
+ * the token's `genTime`.
+ */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { Answer } from '#verifier/index.js';

@@ -1,4 +1,7 @@
-/** A doubts file has the open doubt of a failed audit. The next audit passes, the cluster is recovered, and the TSA then stamps a document. */
+/**
+ * A scenario in which a doubts file becomes outdated. The file has the open doubt of a failed audit. The next audit passes, the cluster is
+ * recovered, and the TSA then stamps a document.
+ */
 
 import { HOUR, MINUTE } from '#base/time/types.js';
 import { StampingTsa } from '../../verifier/entry/stamping-tsa.js';

@@ -1,4 +1,4 @@
-/** Doubts and verified doubts files as plain values, for the tables about the rules that read them. */
+/** Builds doubts and verified doubts files as plain values, for table-driven tests of the verifier's rules that read them. */
 
 import { taiNs } from '#base/time/types.js';
 import type { Amendment, Doubt } from '#evidence/doubts/doubt.js';

@@ -1,4 +1,7 @@
-/** What state machine version 9 adds to the answer about a token: its basis, and the record of a recording unit. */
+/**
+ * Scenarios for the two things that state machine version 9 adds to the answer about a token: the basis, and the record that a recording
+ * unit's token needs.
+ */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { sha256 } from '#base/crypto.js';

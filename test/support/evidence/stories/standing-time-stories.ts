@@ -1,4 +1,7 @@
-/** Restrictions that are recorded while cluster time stands still. Times are seconds from the token's `genTime`, whose accuracy is 2 s. */
+/**
+ * Scenarios in which restrictions on a device, such as stops, are recorded while cluster time is frozen. Times are seconds from the token's
+ * `genTime`, whose accuracy is 2 s.
+ */
 
 import { encode } from '#base/cbor.js';
 import { taiNs } from '#base/time/types.js';

@@ -1,4 +1,7 @@
-/** What may happen around a token at state machine version 8, with the answer that it must get. Three verifiers are tested with these. */
+/**
+ * Scenarios of the events around a token at state machine version 8, each with the answer that the token must get. Three verifiers are
+ * tested with them.
+ */
 
 import type { KeyObject } from 'node:crypto';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

@@ -1,4 +1,4 @@
-/** The clients of the other tests of the network, each with a server at the host's real address, and `taactl` as a program of its own. */
+/** The network clients that test/support/network defines, each with a server at the test host's real address, and `taactl` as a separate process. */
 
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

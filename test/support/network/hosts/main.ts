@@ -1,6 +1,6 @@
 /**
- * `node main.js SITUATION DIRECTORY`, as root of new network and mount namespaces: takes all listeners or clients through one situation at
- * the same time, and prints their `Outcomes` as JSON.
+ * `node main.js SITUATION DIRECTORY`, as root of new network and mount namespaces: tries all listeners or clients at once with one set-up
+ * of host names (./situations.ts), and prints their `Outcomes` as JSON.
  */
 
 import { lookup } from 'node:dns/promises';

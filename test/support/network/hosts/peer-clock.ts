@@ -1,4 +1,4 @@
-/** The clock of a node that asks one peer, for the two hosts of ./listeners.ts. */
+/** Starts a node's clock that compares its time with one peer. Both hosts of ./listeners.ts run such a clock. */
 
 import { taiNs } from '#base/time/types.js';
 import { PeerSocket } from '#clock/peer-socket.js';

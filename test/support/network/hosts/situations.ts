@@ -1,4 +1,7 @@
-/** The names that ordinary hosts have, as the rows of test/medium/network/hosts.test.ts. All addresses are in a private network namespace. */
+/**
+ * The ways in which the names of ordinary hosts resolve, as the cases of test/medium/network/hosts.test.ts. All addresses are in a private
+ * network namespace.
+ */
 
 /** The host's real address, on which all servers listen. */
 export const REAL = '192.0.2.1';

@@ -1,4 +1,4 @@
-/** A node that lacks something, on virtual time, and peers that answer as a test wants them to. */
+/** Simulates a node that fetches missing data, such as a Raft snapshot, on virtual time. The test scripts the answers of the node's peers. */
 
 import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../audit/memory-ledger-store.js';

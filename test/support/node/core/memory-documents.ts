@@ -1,4 +1,7 @@
-/** Documents in memory, with the answers of the real store (test/medium/node/store/documents.test.ts), and disks that are full or damage them. */
+/**
+ * A document store in memory that behaves like the real store (test/medium/node/store/documents.test.ts). It can imitate a full disk and
+ * damaged documents.
+ */
 
 import type { Document, DocumentStore } from '#node/core/environment.js';
 import { concat } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** The ledger of a node that has everything: a state that a published checkpoint proves, and what it answers to those left behind. */
+/** The complete ledger of a test node, whose state a published checkpoint proves. It also answers the requests of nodes that are catching up. */
 
 import type { RecordedState } from '#audit/kept-snapshot.js';
 import { Ledger } from '#audit/ledger.js';

@@ -1,4 +1,7 @@
-/** A node of a small cluster as the gRPC services see it; without a clock's worker, certificates or a disk to warn of. */
+/**
+ * Wraps a node of ./small-cluster.ts in the `NodeBackend` that the gRPC services use. The clock's worker and the warnings about
+ * certificates and the disk are stubbed.
+ */
 
 import type { ClockService } from '#clock/index.js';
 import { HeldLeases } from '#node/core/health/held-leases.js';

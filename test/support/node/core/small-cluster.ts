@@ -1,4 +1,4 @@
-/** Three whole nodes on virtual time and disks that forget what was not synced, driven by hand: for stories, not seeds. */
+/** Three whole nodes on virtual time, with disks that lose unsynced writes. A test drives them step by step, unlike the seeded simulator. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { NodeCore } from '#node/core/node.js';

@@ -1,4 +1,4 @@
-/** One registered TSA beside a small cluster. */
+/** Registers one test TSA with the simulated cluster of ./small-cluster.ts. */
 
 import { clientKey, registrationOf } from '../../simulation/genesis.js';
 import { Prng } from '../../simulation/prng.js';

@@ -1,4 +1,4 @@
-/** For tests that cut the power of the volume of a backup. */
+/** Helpers for tests that cut the power of a backup's volume: they add data to the node, and track the backup's unsynced files. */
 
 import type { ExecutionContext } from 'ava';
 import { UnsyncedFiles } from '../store/unsynced-files.js';

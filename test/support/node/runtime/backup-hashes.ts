@@ -1,4 +1,4 @@
-/** The hashes of an off-site access are slow on purpose, and a table of cases would spend seconds on them. */
+/** Speeds up the PBKDF2 hashes of the off-site backup's credentials. They are slow on purpose, so a table-driven test would spend seconds on them. */
 
 import crypto from 'node:crypto';
 import type { ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** A node without a process: its data directory is open and is written as a node does it, with real keys, at the pace of a test. */
+/** A data directory for backup tests, without a node process. The test writes to the open directory step by step, as a node would, with real keys. */
 
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** A site with its three safeguards: the local backup, the off-site backup with the real restic, and the safe. Only systemd is played. */
+/**
+ * A test site with its three safeguards: the local backup, the off-site backup with the real restic, and the safe (the copy of the keys).
+ * Only systemd is stubbed.
+ */
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

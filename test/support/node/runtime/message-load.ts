@@ -1,4 +1,7 @@
-/** A process whose garbage is like a node's: messages outside the heap, small objects within. Prints its collections. Arguments: V8 flags. */
+/**
+ * A process that allocates memory as a node does, with messages outside the heap and small objects within, and prints its garbage
+ * collections. Its arguments are V8 flags.
+ */
 
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** An e-mail as its reader sees it: headers, text and attached files. Every part is in base64, except a short text in ASCII. */
+/** Parses an e-mail into headers, text and attached files. Every part is in base64, except a short text in ASCII. */
 
 export interface Mail {
   /** Empty if there is none. */

@@ -1,4 +1,7 @@
-/** OpenSSH's server on loopback. Each connection gets an `sshd -i` without privileges, so that the test holds the line between the two. */
+/**
+ * OpenSSH's server on loopback. Each connection gets an `sshd -i` without privileges, so that the test controls the connection between
+ * client and server.
+ */
 
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

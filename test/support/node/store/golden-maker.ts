@@ -1,6 +1,6 @@
 /**
- * Makes the golden files of this room: `node dist/test/support/node/store/golden-maker.js DIR`. Run once for each version of a format;
- * files that were published are never made again, because what was stored must be read for ever.
+ * Makes the golden files of the node's storage formats: `node dist/test/support/node/store/golden-maker.js DIR`. Run once for each version
+ * of a format; files that were published are never made again, because what was stored must be read for ever.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** How the golden files of this room's formats came about: fixed inputs through the encoders. */
+/** Encodes fixed inputs to give the contents of the golden files of the node's storage formats. */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** What the tests of this room share: temporary directories, the loadable engines, backend as promises, entries. */
+/** Helpers that the tests of the node's storage share: temporary directories, the storage engines that load here, promise wrappers, and Raft entries. */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * A process that fills a journal and gives up its front, step by step, until it is killed: `node journal-writer.js PATH FIRST_STEP`. Prints the
- * number of each step when it is done.
+ * A process that appends to the Raft log's journal and trims the journal's front, step by step, until it is killed:
+ * `node journal-writer.js PATH FIRST_STEP`. Prints the number of each step when it is done.
  */
 
 import { writeSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** A data directory whose content is known, and whether it is still so. Also a program that answers, because an engine may end it. */
+/**
+ * Builds a data directory with known contents, and checks whether the contents are unchanged. The check can also run as a child process,
+ * because a storage engine may crash on damaged files.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { LedgerSnapshot, WitnessState } from '#audit/storage.js';

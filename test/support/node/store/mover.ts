@@ -1,4 +1,4 @@
-/** Moves a ledger, as a process that a test can kill: `DIRECTORY ENGINE`. */
+/** Moves a ledger to another storage engine, in a process that a test can kill. The arguments are `DIRECTORY ENGINE`. */
 
 import type { DiskEngine } from '#node/store/engines/engine.js';
 import { moveLedger } from '#node/store/ledger/move.js';

@@ -1,4 +1,7 @@
-/** Other binaries of RocksDB than this checkout has. The package's loader looks for its binary in the folder that ROCKSDB_PREBUILD names. */
+/**
+ * Lets a test load a different RocksDB binary than this checkout has. The package's loader looks for its binary in the folder that
+ * ROCKSDB_PREBUILD names.
+ */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

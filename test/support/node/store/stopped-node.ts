@@ -1,4 +1,4 @@
-/** A stopped node with four bundles in its ledger, whose start rebuilds a damaged ledger. */
+/** A stopped test node whose ledger has four bundles of leaves. Starting the node rebuilds the ledger if a test has damaged it. */
 
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';

@@ -1,7 +1,7 @@
 /**
- * A process that writes to a data directory until it is killed or its disk fails: `node writer.js DIR ENGINE BYTES TRIGGER`.
- * It says on standard output what was acknowledged ("acked STEP"), and after a failure tries again, to show that nothing
- * is acknowledged any more. Its steps are a story that the tests know too (`stepAt`).
+ * A process that writes to a data directory until it is killed or its disk fails: `node writer.js DIR ENGINE BYTES TRIGGER`. It prints each
+ * acknowledged write ("acked STEP"), and after a failure tries again, to show that nothing is acknowledged any more. Its steps follow a
+ * fixed sequence that the tests know too (`stepAt`).
  */
 
 import { existsSync, writeFileSync, writeSync } from 'node:fs';

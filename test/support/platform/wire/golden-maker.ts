@@ -1,6 +1,6 @@
 /**
- * Makes the golden files of this room: `node dist/test/support/platform/wire/golden-maker.js DIR`. Run once for each version of a format; what was
- * published is never made again.
+ * Makes the golden files of the wire formats: `node dist/test/support/platform/wire/golden-maker.js DIR`. Run once for each version of a
+ * format; what was published is never made again.
  */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What the golden files of this room hold: what is said between nodes, and what a TSA signs and stores. */
+/** The contents of the golden files of the wire formats: the messages between nodes, and the data that a TSA signs and stores. */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 /**
- * What other programs depend on in proto/taa: names, numbers and types of fields, values of enums, shapes of methods. The
- * outline that was published last is test/fixtures/proto-outline.json; `npm run generate` adds what is new to it and refuses
- * what breaks it.
+ * Extracts the outline of proto/taa on which other programs depend: names, numbers and types of fields, values of enums, shapes of methods.
+ * The outline that was published last is test/fixtures/proto-outline.json; `npm run generate` adds new items to that file and refuses
+ * breaking changes.
  */
 
 import { packageDefinition } from '#platform/wire/descriptor.js';

@@ -1,4 +1,4 @@
-/** Reads the answer to GetTime. No program of ours needs it: the SDK takes its time over its session. */
+/** Decodes the response of the gRPC method GetTime. Only tests need this, because the SDK gets its time over its session. */
 
 import type { GetTimeResponse__Output } from '#platform/wire/gen/taa/v1/GetTimeResponse.js';
 import type { TimeMessage } from '#platform/wire/messages.js';

@@ -1,4 +1,4 @@
-/** A cluster of the state machine alone, and its table. */
+/** Drives a state machine without nodes through a scenario, and computes the table of `taactl compliance status` from its state. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { BackupMade } from '#state-machine/members/backups.js';

@@ -1,4 +1,4 @@
-/** The history of a fake node: everything at once, as its thread would find it. */
+/** A `HistoryBackend` for a fake node. It answers queries straight from all leaves, with the results that the history index's worker thread would give. */
 
 import { forEachAudit } from '#reporting/history/past-audits.js';
 import { queryRecords } from '#reporting/history/past-records.js';

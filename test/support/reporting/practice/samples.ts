@@ -1,4 +1,4 @@
-/** A TAA policy that somebody has filled in, and the values of a cluster. */
+/** Sample data for tests of the TAA's practice statement: a filled-in text, and the settings of a cluster. */
 
 import { englishDraft } from '#reporting/practice/draft-en.js';
 import { japaneseDraft } from '#reporting/practice/draft-ja.js';

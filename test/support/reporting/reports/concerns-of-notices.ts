@@ -1,4 +1,4 @@
-/** What each kind of notice announces. The compiler requires a line for every kind. */
+/** Maps each kind of notice to the kinds of event (`ConcernKind`) that the notice announces. The compiler requires a line for every kind. */
 
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 import type { ConcernKind } from '#state-machine/concerns/table.js';

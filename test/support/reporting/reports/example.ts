@@ -1,4 +1,4 @@
-/** A month in which something of every kind happened, for two devices of one subscriber with awkward names. */
+/** An example monthly report with an event of every kind, for two devices of one subscriber with awkward names. */
 
 import { createHash } from 'node:crypto';
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -1,7 +1,7 @@
 /**
- * Who may talk to whom: the rule of the peers listener itself (src/rpc/peers/admission.ts), applied to
- * the directories that the nodes have given to the network. A node that wants to hear a peer dials it
- * again and again and shows it how the members changed; that is how it learns that it is refused.
+ * Decides which simulated nodes may talk to each other. It applies the production rule of the peers listener (src/rpc/peers/admission.ts)
+ * to the lists of members that the nodes have given to the network. A node dials a silent peer again and again, and shows the peer how the
+ * members changed. That is how the dialling node learns that it is refused.
  */
 import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { PeerAdmission } from '#rpc/peers/admission.js';

@@ -1,4 +1,7 @@
-/** What must hold once a world has healed: one leader, every order in force, equal nodes, and no acknowledged record lost. */
+/**
+ * Checks a simulated cluster after all faults are healed: it has one leader, every order is in force, all nodes are equal, and no
+ * acknowledged record is lost.
+ */
 import { equalBytes } from '#base/bytes.js';
 import type { WorldDescription } from '../description.js';
 import type { Operator } from '../operator.js';

@@ -1,6 +1,6 @@
 /**
- * Released ⇒ committed and published: what a TSA was given is checked like an auditor would, against the genesis alone,
- * and against every disk of the world.
+ * Checks that every certificate which a simulated TSA receives is committed and published. The certificate is verified from the genesis
+ * alone, as an auditor would do, and is compared with every simulated disk.
  */
 import { checkpointPolicy, logOrigin } from '#evidence/log/checkpoint-policy.js';
 import type { Genesis } from '#evidence/genesis.js';

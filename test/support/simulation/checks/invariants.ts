@@ -1,5 +1,5 @@
 /**
- * What must hold in every world, checked as it happens. A violation names the invariant and what contradicted it.
+ * Checks the invariants of a simulated cluster (a world) at every step. A violation names the invariant and what contradicted it.
  *
  * Names follow the Raft thesis where it has one. The oracle sees what no node can: every disk, and the true time. All
  * checks are incremental: their cost does not grow with the length of the world.

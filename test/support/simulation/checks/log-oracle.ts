@@ -1,5 +1,5 @@
 /**
- * Log matching and leader completeness over the logs of all nodes, at constant cost an entry.
+ * Checks Raft's log matching and leader completeness over the logs of all simulated nodes, at a constant cost for each Raft entry.
  *
  * Every (index, term) that any disk ever held has one content and one predecessor. If that is so of each entry when it is
  * stored, then two logs that agree at an entry agree on everything before it (Raft thesis 3.5).

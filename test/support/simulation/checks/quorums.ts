@@ -1,7 +1,6 @@
 /**
- * Which disks make a quorum, while members change: by the last committed membership,
- * or by one that was appended after it and is in effect on some node. What a fault
- * has taken from a disk counts as held, because it was held when it was counted on.
+ * Decides which simulated disks form a quorum while members change: by the last committed membership, or by a later membership that is in
+ * effect on some node. Data that a fault has erased from a disk still counts, because the disk held that data when Raft relied on it.
  */
 import { decodeMembership, incarnationOf, type Membership } from '#raft/membership.js';
 import type { Entry } from '#raft/types.js';

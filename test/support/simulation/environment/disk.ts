@@ -1,8 +1,7 @@
 /**
- * A simulated disk. What was synced survives a crash; what was not is kept up to a random point, in order, in each of the
- * ledger's two databases up to one of its own. A synced write that was under way is on the disk whole or not at all, and
- * nobody was told. Faults: syncs that take long, fail, find no space, on the log, the ledger and the witness; records of each
- * that rot.
+ * A simulated disk. Synced writes survive a crash. Unsynced writes are kept in order up to a random point, which is drawn separately for
+ * each of the ledger's two databases. A synced write that was under way is kept whole or not at all, and is never acknowledged. Syncs of
+ * the Raft log, the ledger and the witness file can be slow, fail or find no space, and the stored data of each can be corrupted.
  */
 import type {
   LedgerSnapshot,

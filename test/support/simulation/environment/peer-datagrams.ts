@@ -1,6 +1,6 @@
 /**
- * The datagrams by which the clocks of a world ask each other (in production: src/clock/peer-socket.ts). The network treats
- * them like every message; a process that stands still reads and answers when it goes on.
+ * The datagrams by which simulated nodes compare their clocks (in production: src/clock/peer-socket.ts). The network treats them like any
+ * other message. A paused process reads and answers them when it resumes.
  */
 import type { PeerExchange } from '#clock/core/peer-relation.js';
 import type { MonoNs } from '#base/time/types.js';

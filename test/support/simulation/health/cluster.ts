@@ -1,4 +1,7 @@
-/** Three simulated sites. Each has an honest TSA that asks only there, and whose certificates are the truth about that node's service. */
+/**
+ * Three simulated sites for tests of health reports. Each site has an honest TSA that uses only that site's node, so the TSA's certificates
+ * show whether the node truly serves.
+ */
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { SHUT_DOWN } from '#state-machine/audits/sessions.js';
 import { initialMembership } from '#node/core/membership/initial.js';

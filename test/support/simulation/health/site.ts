@@ -1,4 +1,4 @@
-/** A simulated node with the health monitors that its host runs in production, and with faults that last until they are healed. */
+/** A simulated node with the production health checks, and with faults that last until they are healed. */
 import { currentCriticalSites } from '#node/runtime/backends/node-status.js';
 import { AlarmAges } from '#node/runtime/metrics/alarm-ages.js';
 import { FindingBoard } from '#node/runtime/findings/board.js';

@@ -1,10 +1,10 @@
 /**
- * Compares what nodes say of their health with what their TSAs experience, under lasting faults of disks, links, client ports,
+ * Compares the health that simulated nodes report with the service that their TSAs get, under lasting faults of disks, links, client ports,
  * signers and clocks.
  *
  *  - ReadyServes: a node whose TSA has asked in vain for 30 s is not ready, unless a firewall hides that TSA from the node.
  *  - OutageIsReported: 45 s after most TSAs have lost their leases together, the loss of service is a finding, or no leader is ready.
- *  - NoFalseOutage: the loss of service is a finding only if that has really happened.
+ *  - NoFalseOutage: the loss of service is a finding only if service was really lost.
  *  - SiteMayFail: after 30 s of unchanged faults, a site that the leader does not call critical can be stopped, and the service goes on.
  *  - FindingsEnd: two minutes after healing, with the clocks released, no finding is left.
  */

@@ -1,6 +1,6 @@
 /**
- * One history of a cluster: from its birth or from a restore until every site is lost. Each has machines and a network of its own, and the
- * invariants of consensus hold within it.
+ * Simulates one lifetime (a `History`) of a cluster, from its genesis or from a restore until every site is lost. Each lifetime has its own
+ * machines and network, and the Raft invariants hold within it.
  */
 import { decodeSnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
 import { bootstrapStateMachine } from '#state-machine/state-machine.js';

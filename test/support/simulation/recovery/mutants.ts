@@ -1,4 +1,4 @@
-/** Ways in which a recovery could loosen something, each with the invariant that must find it. */
+/** Planted bugs by which a recovery would lift a restriction, such as a stop. Each names the invariant that must find the bug. */
 import type { Mutant } from '../mutants.js';
 
 export interface RecoveryMutant extends Mutant {

@@ -1,6 +1,6 @@
 /**
- * A recovery never loosens anything: the rules, as somebody checks them who remembers every history of a cluster, also those that were
- * lost. They are fed with what people sign and with what nodes tell TSAs.
+ * Checks that a recovery never lifts a restriction on a TSA. The checker remembers everything that happened in a simulated cluster,
+ * including the records that were lost. Its inputs are the orders that people sign and the messages that nodes send to TSAs.
  */
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';

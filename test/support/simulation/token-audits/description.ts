@@ -1,4 +1,4 @@
-/** The TSA that a world audits by token, as data. */
+/** Describes, as data drawn from a seed, the simulated TSA that the nodes audit by token. */
 import type { Prng } from '../prng.js';
 import { tsaFaults, type TokenTsaProfile, type TsaFault } from './tsa.js';
 

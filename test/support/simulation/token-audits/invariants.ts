@@ -1,4 +1,4 @@
-/** What must hold for every audit by token in a world, checked against what the simulated TSA truly did. */
+/** Checks the invariants of every audit by token in a simulation, against what the simulated TSA truly did. */
 import type { StateMachineEvent } from '#state-machine/api.js';
 import type { Audit, Judgement, MeasurementFacts } from '#state-machine/model.js';
 import { isRestricting } from '#state-machine/token-audits/evidence.js';

@@ -1,4 +1,4 @@
-/** Turns one command into many with extreme values, also inside what people and devices have signed. The signatures are left as they are. */
+/** Turns one command into many with extreme values, also inside the data that people and devices have signed. The signatures are left as they are. */
 
 import { CborReader, isMap } from '#base/cbor-reader.js';
 import { CborError, decode, encode, type CborMap, type CborValue } from '#base/cbor.js';

@@ -1,4 +1,7 @@
-/** What a node does with the state and the records of a history. Each step throws if it cannot, or if it loses something. */
+/**
+ * Runs the code that reads the state machine's state and records: restoring a state snapshot, wording notices, indexing and reporting. Each
+ * step throws if it fails or loses data.
+ */
 
 import { deepStrictEqual, ok } from 'node:assert';
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -1,6 +1,6 @@
 /**
- * Finds the fields of a format and their extreme values by questioning its declared reader: which keys it asks for, and where it begins to
- * refuse. A new field or a changed limit therefore needs no change here.
+ * Finds the fields of a format and their extreme values by probing the format's declared decoder: which keys the decoder asks for, and at
+ * which values it begins to refuse. A new field or a changed limit therefore needs no change here.
  */
 
 import { isMap, parse } from '#base/cbor-reader.js';

@@ -1,4 +1,7 @@
-/** Puts each variant of an example in its place in the history, and follows it through snapshot, notices, index and report. */
+/**
+ * Applies each extreme variant of an example command in place of the original, and passes the result through state snapshot, notices,
+ * history index and monthly report.
+ */
 
 import { asError } from '#base/thrown.js';
 import { restoreStateMachine } from '#state-machine/state-machine.js';

@@ -1,4 +1,4 @@
-/** What the state machine declares, as lines of text that a golden file can freeze. */
+/** Renders the state machine's declarations, such as its commands and records, as lines of text that a golden file can freeze. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { nodeCommands } from '#state-machine/commands/node-commands.js';

@@ -1,4 +1,7 @@
-/** `npm run seal`: enters changed code in the seal of the code, or completes the seal and the golden histories of the open version. */
+/**
+ * `npm run seal`: updates the hashes in the code seal (./code-seal.ts) after a change, or completes the seal and the golden histories of
+ * the state machine version that is not yet released.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** The files of mail and webhooks for tests of the transports. They are read at each use, where a node would wait for its next poll. */
+/**
+ * Provides the files with the credentials for mail and webhooks, for tests of the transports. The files are read at each use, whereas a
+ * node would wait for its next poll.
+ */
 
 import type { SmtpConfig } from '#node/runtime/config/notices.js';
 import { mailSecretsIn, rootsIn, type Roots, type SmtpAccess } from '#node/runtime/delivery/secrets.js';
