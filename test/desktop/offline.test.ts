@@ -1,4 +1,4 @@
-/** What people do without a cluster, on Windows and macOS too. */
+/** Tests the commands that people run without a cluster, such as `taactl check`. These tests also run on Windows and macOS. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What people and TSAs do with a cluster. Its nodes run on this machine, which must be Linux. */
+/** Tests taactl, the console and the SDK on a person's computer against a cluster. The nodes run on this machine, which must be Linux. */
 
 import { createPrivateKey } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The accesses to an off-site repository that `taad up` refuses, with the real systemd and restic. No node starts. */
+/** Tests that `taad up` refuses wrong settings for the off-site backup repository, with the real systemd and restic. No node starts. */
 
 import test from 'ava';
 import { ENVIRONMENT_LINES } from '../support/operations/installer/environment-lines.js';

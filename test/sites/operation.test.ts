@@ -1,4 +1,4 @@
-/** A new cluster is installed by the Ansible guide, and then meets broken links, a failed backup, a move and a replacement. */
+/** Installs a new cluster by the Ansible guide, and then tests broken links, a failed backup, and the move and replacement of a node. */
 
 import test from 'ava';
 import { parse } from 'yaml';

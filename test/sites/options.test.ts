@@ -1,4 +1,7 @@
-/** The role installs a cluster with tokens, a witness, a keyed time source and a standby, behind the firewall of the operator's guide. */
+/**
+ * Tests that the Ansible role installs a cluster with PKCS#11 tokens, a witness member, an authenticated time source and a standby, behind
+ * the firewall of the operator's guide.
+ */
 
 import test from 'ava';
 import { until } from '../support/cluster/until.js';

@@ -1,6 +1,6 @@
 /**
- * The backups and the safe, with the real systemd and restic. Release 0.8.0 sets up all sites, Osaka with a forgotten mount. Then all nodes
- * stop, and this checkout takes over.
+ * Tests the backups and the safe (the encrypted copy of a node's keys), with the real systemd and restic. Release 0.8.0 sets up all sites,
+ * Osaka with a forgotten mount. Then all nodes stop, and are upgraded to this checkout.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Off-site backups over SFTP, with an account and a key for each node. Release 0.9.0 sets up the sites.
- * After the upgrade every site is lost, and the cluster is recovered from the safes that 0.9.0 has filled.
+ * Tests off-site backups over SFTP, with an account and a key for each node. Release 0.9.0 sets up the sites. After the upgrade every site
+ * is lost, and the cluster is recovered from the safes (the copies of the nodes' keys) that 0.9.0 has written.
  */
 
 import test from 'ava';

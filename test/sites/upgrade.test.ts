@@ -1,4 +1,4 @@
-/** A cluster of the last release, installed by hand as its guide said, is taken over and upgraded by the role. */
+/** Tests that the Ansible role takes over and upgrades a cluster of the last release, which was installed by hand as that release's guide said. */
 
 import test from 'ava';
 import { stringify } from 'yaml';

@@ -1,4 +1,7 @@
-/** An operator goes on with a copy of the cluster, or reports a key after the closing. `npm run test:years` runs this; it needs libfaketime. */
+/**
+ * Tests that an operator cannot lift a doubt by continuing with a copy of the cluster, and tests the report of a stolen key after the
+ * closing. `npm run test:years` runs this; it needs libfaketime.
+ */
 
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import ava, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** One TAA follows another, as docs/guides/ending.md describes it. `npm run test:years` runs this; it needs libfaketime. */
+/** Tests the handover from a closing TAA to its successor, as docs/guides/ending.md describes it. `npm run test:years` runs this; it needs libfaketime. */
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import ava from 'ava';

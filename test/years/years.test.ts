@@ -1,4 +1,7 @@
-/** A production cluster through eleven years, and one that is neglected. `npm run test:years` runs them; they need libfaketime. */
+/**
+ * Tests a production cluster through eleven years, and a second cluster whose warnings are ignored. `npm run test:years` runs these tests,
+ * which need libfaketime.
+ */
 
 import ava, { type ExecutionContext } from 'ava';
 import { dateOf } from '#state-machine/expiry/texts.js';

@@ -1,6 +1,6 @@
 /**
- * A person's computer, on which the programs of this build run. With TAA_WINDOWS_NODE, the path of a node.exe, that is Windows under Wine;
- * otherwise it is this machine.
+ * Runs the programs of this build as on a person's computer. If TAA_WINDOWS_NODE is the path of a node.exe, they run on Windows under Wine.
+ * Otherwise they run directly on this machine.
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';

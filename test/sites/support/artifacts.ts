@@ -1,4 +1,7 @@
-/** What the machines boot and install. All but the packages of this checkout is made once, and kept outside the checkout. */
+/**
+ * Builds the root file system and the packages for the test machines. All except the packages of this checkout are built once, and cached
+ * outside the checkout.
+ */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

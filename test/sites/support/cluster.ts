@@ -1,4 +1,4 @@
-/** What the tests do at the office, and what they observe of the cluster. */
+/** Helpers that administer the test cluster from the administrators' machine (`office`), and read the cluster's state. */
 
 import { stringify } from 'yaml';
 import { until } from '../../support/cluster/until.js';

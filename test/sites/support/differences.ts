@@ -1,4 +1,4 @@
-/** The ways in which the machines of a real operator differ from a fresh container, and from the machines that they replace. */
+/** Makes the test machines differ from a fresh container, and from the machines that they replace, as a real operator's machines would. */
 
 import { join } from 'node:path';
 import { CACHE, rootFileSystem } from './artifacts.js';

@@ -1,4 +1,4 @@
-/** The enrolment of founders and of later members, typed from the guides without Ansible. */
+/** Enrols the founding nodes and later members by typing the commands of the guides, without Ansible. */
 
 import { currentPackage } from './artifacts.js';
 import { CHRONY_SOURCE, TIME_SOURCE, install, publishHash, publishedHash, writeYaml } from './cluster.js';

@@ -1,4 +1,4 @@
-/** The commands of the guides, which the tests type as they are written. Only names of hosts and placeholders may be replaced. */
+/** Extracts the commands from the guides, so that the tests type them as written. Only host names and placeholders may be replaced. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** ntp.nict.jp as the machines see it: servers on the router, with the limits that NICT sets for its public service. */
+/** The addresses and rate limits of the imitated ntp.nict.jp, whose servers run on the test router. The limits are those of NICT's public service. */
 
 import { existsSync, readFileSync } from 'node:fs';
 

@@ -1,4 +1,4 @@
-/** The timer that publishes evidence, and the renewal of its certificate, typed as coverage.md and certificates.md say. */
+/** Installs the systemd timer that publishes evidence, and renews the publisher's certificate, by the commands of coverage.md and certificates.md. */
 
 import { publishedHash } from './cluster.js';
 import { block, partsOf } from './guides.js';

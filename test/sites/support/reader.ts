@@ -1,4 +1,4 @@
-/** Somebody who follows a guide, and types its blocks whole. A block that is added to the guide shows in `omitted`. */
+/** Plays a person who follows a guide and types its code blocks whole. A block that is added to the guide and never typed shows in `omitted`. */
 
 import { block, blocksOf, guideText } from './guides.js';
 import type { Machine } from './machine.js';

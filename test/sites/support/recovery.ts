@@ -1,4 +1,4 @@
-/** The loss of every site, and the way back as recovery.md describes it. */
+/** Destroys every site of the test cluster, and recovers the cluster as recovery.md describes. */
 
 import { currentPackage } from './artifacts.js';
 import { CHRONY_SOURCE, install, publishedHash, untilOutput, writeYaml } from './cluster.js';

@@ -1,6 +1,7 @@
 /**
- * The time sources of all machines: NTP servers on the router that serve the clock which they share anyway. One is a leased line without
- * limits. The others are ntp.nict.jp: they write down each request, and drop those beyond its limits.
+ * Runs the time sources of the test machines: NTP servers on the router, which serve the host clock that all machines share anyway. One
+ * server stands for a leased line without rate limits. The others imitate ntp.nict.jp: they log each request, and drop requests beyond
+ * NICT's limits.
  */
 
 import { createSocket } from 'node:dgram';

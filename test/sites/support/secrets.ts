@@ -1,4 +1,4 @@
-/** Searches all that the machines have written for private keys, and for copies of their passphrases. */
+/** Searches everything that the test machines have written for private keys, and for copies of the keys' passphrases. */
 
 import { readFileSync } from 'node:fs';
 import type { Machine } from './machine.js';

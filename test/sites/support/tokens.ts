@@ -1,4 +1,4 @@
-/** Keys on SoftHSM2 at a site, typed as hsm.md says. */
+/** Puts a site's keys on a PKCS#11 token of SoftHSM2, by the commands of hsm.md. */
 
 import { currentPackage } from './artifacts.js';
 import { install } from './cluster.js';
