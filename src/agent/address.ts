@@ -1,4 +1,4 @@
-/** Questions about URLs and addresses. They are apart from ./config.ts so that the worker threads need not load the YAML parser. */
+/** Helpers that take the agent's URLs apart. They are kept out of ./config.ts so that the worker threads need not load the YAML parser. */
 
 /** Whether the gate passes on the path that a client asks for, given the URL of its TSA. */
 export const keepsClientPath = ({ pathname, search }: URL): boolean => pathname === '/' && search === '';

@@ -1,4 +1,4 @@
-/** The checks of `taa-agent check` that concern the host's chronyd: how it may move the clock, and whether it follows the agent. */
+/** The checks of `taa-agent check` on the host's chronyd: how chronyd may step or slew the clock, and whether chronyd takes its time from the agent. */
 
 import { isIP } from 'node:net';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Closes the outputs in place of an agent that has ended. The configuration may have been edited or broken while the agent ran, so each
- * start notes its outputs in the agent's directory, as a configuration of their own.
+ * Stops the TSA after the agent has ended, by closing the agent's *outputs*, such as the status file and the stop command. The configuration
+ * may have been edited or broken while the agent ran, so each start saves the settings of the outputs in the agent's directory.
  */
 
 import { statSync } from 'node:fs';

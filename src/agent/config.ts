@@ -1,4 +1,7 @@
-/** The agent's YAML file (docs/reference/agent.md). Only that file is read here: closing must work even if keys are unreadable. */
+/**
+ * Reads the agent's YAML configuration (docs/reference/agent.md). No other file is read here, because `taa-agent close` must stop the TSA
+ * even if the key files are unreadable.
+ */
 
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';

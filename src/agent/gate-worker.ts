@@ -1,4 +1,7 @@
-/** The thread of the gate and the probes. Its load delays neither the answers to audits nor the closing of the other outputs. */
+/**
+ * The agent's worker thread for the gate and the probes. Load on this thread delays neither the answers to audits nor the other means of
+ * stopping the TSA.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { nodeVerifier } from '#base/crypto.js';

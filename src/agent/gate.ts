@@ -2,10 +2,10 @@
  * The gate is the reverse proxy through which clients reach the TSA. It speaks RFC 3161 over HTTP (§3.4), checks each token that the TSA
  * returns, and passes the token on byte for byte, or sends a rejection in its place.
  *
- * A token leaves only if the agent was open from before the request went to the TSA until the whole response had arrived, and
+ * A token is passed on only if the agent permitted issuing from before the request went to the TSA until the whole response had arrived, and
  * ./core/token-check.ts has no objection. If the TSA records its tokens, the token's hash must be on disk too.
  *
- * Each answer has an outcome, which the metrics count. ./core/health.ts says which outcomes can make the host unhealthy.
+ * Each response has an outcome, which the metrics count. ./core/health.ts says which outcomes can make the host unhealthy.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';

@@ -1,4 +1,4 @@
-/** What the agent connects with: the files of its enrolment, or those that the configuration names. */
+/** Loads the credentials with which the agent connects to the TAA: the files of its enrolment, or the files that the configuration names. */
 
 import { join } from 'node:path';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** Puts the TAA's notices and monthly reports into a folder, from which people or programs may take them away. */
+/** Saves the TAA's notices and monthly reports as files in a folder. People or programs may remove the files after reading them. */
 
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * The HTTPS certificate of the gate, and the client certificate for SignServer. Both may be renewed while the agent runs. The main thread
- * watches their files and hands each pair to the thread that uses it, so a mount that hangs stops neither the gate nor the outputs.
+ * Loads the HTTPS certificate of the gate and the client certificate for SignServer, with their keys. Both may be renewed while the agent
+ * runs. The main thread watches the files and hands each key pair to the worker thread that needs it, so a hanging mount blocks no worker
+ * thread.
  */
 
 import type { PosixSeconds } from '#base/calendar.js';

@@ -1,4 +1,4 @@
-/** What the agent's HTTP servers and clients have in common: certificate files, listening, and bodies of limited size. */
+/** Helpers that the agent's HTTP servers and clients share: reading certificate files, listening on ports, and reading bodies of limited size. */
 
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';

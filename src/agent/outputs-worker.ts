@@ -1,6 +1,6 @@
 /**
- * The thread of everything but the gate: status, NTP, SignServer, the commands and systemd's watchdog. It holds the deadline of the main
- * thread's snapshot, and closes all outputs when that passes.
+ * The agent's worker thread for its *outputs*: status, NTP, SignServer, the commands that stop and start the TSA, and systemd's watchdog.
+ * The main thread publishes the SDK's state with a deadline. If that deadline passes, this thread tells the TSA to stop issuing.
  */
 
 import { NS_PER_MS } from '#base/time/types.js';

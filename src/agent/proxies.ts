@@ -1,4 +1,4 @@
-/** Who has sent a request that may have passed load balancers. Only the proxies in `gate.trustedProxies` are believed. */
+/** Finds the address of the client whose request may have passed through load balancers. Only the proxies in `gate.trustedProxies` are believed. */
 
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';

@@ -1,4 +1,4 @@
-/** Deletes old receipts from the SDK's store, a whole month at a time. The TAA's log still has them, and `taactl cert get` fetches them. */
+/** Deletes old receipts from the SDK's store, a whole month at a time. The TAA's log keeps every receipt, and `taactl cert get` can fetch one again. */
 
 import { opendir, rmdir, unlink } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,8 +1,8 @@
 /**
- * The memory that the threads of the agent share: the newest snapshot of the main thread, and the counters of the gate.
+ * The memory that the threads of the agent share: the main thread's newest snapshot of the SDK's state, and the counters of the gate.
  *
- * There are two slots for snapshots. The writer fills the one that is not current and then raises the version, so a reader never waits,
- * not even for a writer that hangs in the middle of a write.
+ * There are two slots for snapshots. The writer fills the slot that is not current and then raises the version, so a reader never waits, not
+ * even for a writer that hangs in the middle of a write.
  */
 
 import { deserialize, serialize } from 'node:v8';

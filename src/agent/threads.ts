@@ -1,4 +1,4 @@
-/** How the main thread starts a worker thread, and the messages between them. Permissions travel only in shared memory. */
+/** Starts the agent's worker threads, and defines their messages. The permission to issue is never sent in a message, only through shared memory. */
 
 import { Worker, parentPort, workerData } from 'node:worker_threads';
 import type { AcceptedTokens } from '#sdk/core/tokens/token-log.js';

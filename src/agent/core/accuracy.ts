@@ -1,4 +1,4 @@
-/** What probes say about a clock that is within the limit, but perhaps not within the accuracy that its tokens state. */
+/** Reports a TSA's clock that the agent's probes found within the limit, but perhaps outside the accuracy that the TSA's tokens state. */
 
 import type { InterlockReport } from '#evidence/interlock-report.js';
 import { disprovesAccuracy } from '#evidence/moment/accuracy.js';

@@ -1,5 +1,5 @@
 /**
- * Whether the TSA behind the gate is down, so that a load balancer sends its clients to another host.
+ * Decides whether the TSA behind the gate is down, so that a load balancer can send clients to another host.
  *
  *   a client's request fails, or waits ──► no token for 3 s ──► the agent asks ──► its own request fails ──► down
  *                                                                    ▲                                        │

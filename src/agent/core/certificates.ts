@@ -1,6 +1,6 @@
 /**
- * Words the findings about the gate's HTTPS certificate and the client certificate for SignServer. An invalid certificate closes nothing,
- * and leaves `/healthz` alone: a load balancer may not verify the certificate, and both hosts of a pair often share it.
+ * Words the findings about the gate's HTTPS certificate and the client certificate for SignServer. An invalid certificate neither stops the
+ * TSA nor changes `/healthz`: a load balancer may not verify the certificate, and both hosts of a pair often share one certificate.
  */
 
 import type { PosixSeconds } from '#base/calendar.js';

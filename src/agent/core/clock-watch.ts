@@ -1,16 +1,16 @@
 /**
- * Finds the times that a wrong clock may have written into tokens, for an agent without the gate. Its outputs take a while to stop the TSA,
- * and the tokens of that while claim times for which earlier or later audits vouch:
+ * Finds the times that a wrong clock may have written into tokens, for an agent without the gate. Such an agent takes a while to stop the
+ * TSA. The tokens that are issued meanwhile claim wrong times, for which earlier or later audits vouch:
  *
  *   true time        ─ pass ───── agrees ─ disagrees ─────── end of the lease ─
  *   may be wrong                    [──────────────────────────────]
  *   written (behind)   [──────────────────────────────]
  *
  * Invariant: every reading that a disagreeing clock shows from the previous comparison to the end of the last lease is reported. The period
- * is counted from the clock's own reading, so a node that lies about the time cannot aim it at other tokens.
+ * is counted from the clock's own reading, so a node that lies about the time cannot shift the period onto other tokens.
  *
- * A TSA that obeys the status file of a dead agent sees the lease end by its own clock. If that is behind, the TSA goes on for so much
- * longer, so the period also holds what the clock has shown since, up to the end of the lease as the file stated it.
+ * A TSA that obeys the status file of a dead agent judges the end of the lease by the TSA's own clock. If that clock is behind, the TSA
+ * issues for that much longer. So the period also includes the clock's later readings, up to the end of the lease that the file stated.
  */
 
 import { abs, max, min } from '#base/time/arithmetic.js';

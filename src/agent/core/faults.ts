@@ -1,4 +1,4 @@
-/** Turns what the agent has seen of wrong clocks into few reports, because the TAA limits their number. No time is ever left out. */
+/** Merges the periods in which the agent saw a wrong clock into a few reports, because the TAA limits the number of reports. No period is left out. */
 
 import { max, min, abs } from '#base/time/arithmetic.js';
 import { HOUR, NS_PER_S, clamp } from '#base/time/types.js';

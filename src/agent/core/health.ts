@@ -1,9 +1,9 @@
 /**
  * Decides whether a load balancer should send clients to this host, which is the answer of `/healthz`.
  *
- * The host is unhealthy while its gate would turn down every request, and healthy again when that ends. Neither change needs a client's
- * request, because a balancer sends no clients to an unhealthy host. What happens to a single request never changes the health, so no
- * client can take a host out of service.
+ * The host is unhealthy while its gate would turn down every request, and healthy again when the gate would accept requests. Neither change
+ * needs a client's request, because a balancer sends no clients to an unhealthy host. What happens to a single request never changes the
+ * health, so no client can take a host out of service.
  */
 
 import {

@@ -1,6 +1,7 @@
 /**
- * Whether another program uses this TSA's certificate now. The node says so again when that program is audited, and both programs are
- * audited equally often. So the finding ends after a few audits of this agent without such a message, whatever the policy's interval is.
+ * Tracks whether another program uses this TSA's TLS certificate. The node repeats its warning whenever that program is audited, and both
+ * programs are audited equally often. So the finding ends after a few audits of this agent without a warning, whatever the policy's interval
+ * is.
  */
 
 import { finding } from './findings.js';

@@ -1,9 +1,9 @@
 /**
- * When the next round of probes begins, and whether the agent may send a *check*: a single request that only shows whether the TSA is down
- * (./availability.ts). Each token costs the TSA a signature, and perhaps its operator a fee.
+ * Schedules the agent's rounds of probes, and decides whether the agent may send a *check*: a single request that only shows whether the TSA
+ * is down (./availability.ts). Each token costs the TSA a signature, and perhaps its operator a fee.
  *
- * Invariants: no 24 hours have more of these tokens than the budget, whatever clients do; only the check that ends a real outage is sent
- * beyond the budget. Checks are paid from what the rounds leave unused, so they delay no round.
+ * Invariants: whatever clients do, the agent gets no more tokens in 24 hours than its daily budget of tokens allows. Only the check that
+ * ends a real outage may exceed the budget. Checks use only the part of the budget that the rounds leave unused, so they delay no round.
  */
 
 import { abs, max, min } from '#base/time/arithmetic.js';

@@ -1,12 +1,13 @@
 /**
- * What the agent's own tokens prove about the TSA's clock. Audits see only the host's clock, and a single token with whole seconds can hide
- * an error of almost a second. A round of probes is timed around the tick of the TSA's second, which reveals it.
+ * Judges the TSA's clock from the tokens of the agent's own probes. Audits see only the host's clock, and a single token with whole seconds
+ * can hide an error of almost a second. A round of probes is timed around the tick of the TSA's second, which reveals that error.
  *
- * Invariant: only a probe closes, because a client's token may come from a cache. The agent then stays closed until one round has bounded
- * the offset inside the limit on both sides, or as closely as the TSA's response time allows.
+ * Invariant: a wrong token *closes* the agent (forbids issuing) only if a probe got that token, because a client's token may come from a
+ * cache. The agent then stays closed until one round has bounded the offset inside the limit on both sides, or as closely as the TSA's
+ * response time allows.
  *
- * Without a gate, closing stops the TSA itself, which then answers no probe. So the next start of the agent lets it run *on trial*. Unless
- * a round confirms its clock in that time, the agent closes again, and reports what the clock may have written.
+ * Without a gate, closing stops the TSA itself, which then answers no probe. So the next start of the agent lets the TSA run *on trial*.
+ * Unless a round confirms the TSA's clock during the trial, the agent closes again, and reports what the clock may have written.
  */
 
 import { abs, max, min } from '#base/time/arithmetic.js';

@@ -1,4 +1,7 @@
-/** The reports that wait for their record. The TAA takes each kind only with rising dates, and says which date it recorded last. */
+/**
+ * Queues the agent's reports of clock faults and wrong tokens until the TAA has recorded them. The TAA accepts the reports of each kind only
+ * in the order of their dates, and says which date it recorded last.
+ */
 
 import { max } from '#base/time/arithmetic.js';
 import { MINUTE } from '#base/time/types.js';

@@ -1,9 +1,9 @@
 /**
- * Decides whether the TSA may issue, in the same way for every thread of the agent. The main thread publishes snapshots of the SDK's
- * state, and each of the other threads judges the newest snapshot by its own reading of the clocks. ./health.ts adds what only a load
- * balancer needs to know.
+ * Decides whether the TSA may issue, in the same way for every thread of the agent. The main thread publishes snapshots of the SDK's state,
+ * and each worker thread judges the newest snapshot by that thread's own reading of the clocks. ./health.ts adds what only a load balancer
+ * needs to know.
  *
- * A snapshot permits nothing once it is older than `SNAPSHOT_LIFE`. So if the main thread hangs, the agent closes by itself after 2 s.
+ * A snapshot permits nothing once it is older than `SNAPSHOT_LIFE`. So if the main thread hangs, the agent forbids issuing after 2 s.
  */
 
 import type { ServedTime } from '#sdk/core/disciplined-clock.js';

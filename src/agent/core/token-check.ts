@@ -1,7 +1,4 @@
-/**
- * Judges tokens for the gate: whether a client's token may leave, and what the token of one of the agent's own probes says about the
- * TSA's clock and signer.
- */
+/** Judges tokens for the gate: whether a token may be passed on to the client, and what the token of a probe says about the TSA's clock and signer. */
 
 import { max, min } from '#base/time/arithmetic.js';
 import { equalBytes } from '#base/bytes.js';

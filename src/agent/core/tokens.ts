@@ -1,4 +1,4 @@
-/** What the gate knows of RFC 3161: whether a TSA's response holds a token, whether its time is possible, and how to reject a request. */
+/** The gate's helpers for RFC 3161: they find the token in a TSA's response, check that the token's time is plausible, and encode rejections. */
 
 import { berElementAt, berReader, intoBer, sharingBerReader } from '#base/ber.js';
 import { equalBytes } from '#base/bytes.js';

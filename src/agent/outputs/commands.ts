@@ -1,5 +1,6 @@
 /**
- * The commands that stop and start the TSA. One runs at a time, and one that fails is repeated.
+ * Runs the operator's *closing command*, which stops the TSA, and *opening command*, which starts the TSA. One command runs at a time, and a
+ * failed command is repeated.
  *
  * Invariants: closing never waits for the opening command, which is killed instead. The opening command runs only after the closing
  * command has succeeded, so the agent never starts a TSA that it cannot stop.

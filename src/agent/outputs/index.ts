@@ -1,4 +1,4 @@
-/** The outputs that a configuration switches on. */
+/** Creates and closes the agent's configured *outputs*: the means, such as a status file or a command, that tell a TSA whether it may issue. */
 
 import type { KeyPairOptions } from '#platform/pki/key-pair.js';
 import type { OutputsConfig } from '../config.js';

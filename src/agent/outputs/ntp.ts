@@ -1,6 +1,6 @@
 /**
- * Distributed time by NTP, for programs that monitor the host's clock. It is served while the interlock is closed, too: that is when a
- * monitor must see how wrong the clock is.
+ * Serves the TAA's time by NTP to programs that watch the host's clock. The time is also served while the interlock is closed, because those
+ * programs must then see how wrong the clock is.
  */
 
 import { DISTRIBUTED_TIME_REFID, servedTimeOf, type ServedTime } from '#clock/ntp-server/served-time.js';

@@ -1,4 +1,4 @@
-/** What the outputs that the agent pushes its status to have in common. */
+/** The interface and helpers of the agent's *outputs*, such as the status file, through which the agent tells a TSA whether it may issue. */
 
 import { NS_PER_MS } from '#base/time/types.js';
 import type { KeyPairOptions } from '#platform/pki/key-pair.js';

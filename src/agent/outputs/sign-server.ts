@@ -1,8 +1,9 @@
 /**
- * SignServer's time status. Its StatusReadingLocalComputerTimeSource gives a time only while the status property TIMESOURCE0_INSYNC is
- * `true` and has not expired. The agent sets it, and LEAPSECOND, through a StatusPropertiesWorker.
+ * Tells SignServer, a TSA product, whether it may issue. SignServer's StatusReadingLocalComputerTimeSource gives a time only while the
+ * status property TIMESOURCE0_INSYNC is `true` and has not expired. The agent sets that property, and LEAPSECOND, through a
+ * StatusPropertiesWorker.
  *
- * Invariant: `true` is never posted with an expiration later than the deadline of the status, nor with 0, which means "never".
+ * Invariant: `true` is never posted with an expiration later than the deadline of the agent's status, nor with 0, which means "never".
  */
 
 import type { KeyPairOptions } from '#platform/pki/key-pair.js';

@@ -1,6 +1,6 @@
 /**
- * The status as a file that expires. Its reader issues only while the host's clock is between `writtenMs` and `expiresMs`, so a dead agent
- * permits nothing, even if that clock steps back.
+ * Writes the agent's status to a file that expires. A TSA that reads the file issues only while the host's clock is between `writtenMs` and
+ * `expiresMs`, so a dead agent permits nothing, even if that clock steps back.
  */
 
 import { chmod, rename, rm, writeFile } from 'node:fs/promises';

@@ -1,6 +1,7 @@
 /**
- * Serves the agent's status over plain HTTP: to load balancers, nginx's auth_request, Prometheus, `taa-agent check` and people. Each
- * request judges the newest snapshot anew, from memory, so the answer is right even while the main thread or the disk hangs.
+ * Serves the agent's status over plain HTTP: to load balancers, nginx's auth_request, Prometheus, `taa-agent check` and people. For each
+ * request, the status is computed anew from the SDK's state in shared memory, so the response is right even while the main thread or the
+ * disk hangs.
  */
 
 import { createServer, type Server } from 'node:http';

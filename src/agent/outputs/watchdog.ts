@@ -1,6 +1,6 @@
 /**
- * Tells systemd that the agent is ready, and then that it is alive (sd_notify). If the whole process hangs, no thread can close anything:
- * systemd then kills it, and runs `taa-agent close`.
+ * Tells systemd that the agent is ready, and then that the agent is alive (sd_notify). If the whole process hangs, no thread can stop the
+ * TSA. systemd then kills the process, and runs `taa-agent close`.
  */
 
 import { spawn } from 'node:child_process';

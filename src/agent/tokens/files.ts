@@ -1,6 +1,6 @@
 /**
- * The files about tokens in the agent's directory: `announced/` has the certificates of units until they are registered, and `tokens.json`
- * what the running agent knows, for its next start and for `taa-agent check`.
+ * Reads and writes the files about tokens in the agent's directory. `announced/` holds the certificates of units that wait to be registered.
+ * `tokens.json` holds the running agent's findings and unsent reports, for its next start and for `taa-agent check`.
  */
 
 import { existsSync, rmSync } from 'node:fs';

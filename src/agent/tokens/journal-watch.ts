@@ -1,8 +1,9 @@
 /**
- * Tells the agent's main thread whether the journal of tokens can be written, for `/healthz`.
+ * Tells the agent's main thread, for `/healthz`, whether the *token journal* can be written: the files that keep token hashes until the TAA
+ * has recorded them.
  *
  * Only a client's token is ever written to the journal, and a load balancer sends no clients to an unhealthy host. So after a failed write,
- * this class writes a file of its own beside the journal, once a second, until the disk takes it. A hung disk needs no such trial, because
+ * this class writes a file of its own beside the journal, once a second, until a write succeeds. A hung disk needs no such trial, because
  * the write that hangs ends when the disk is back.
  */
 

@@ -1,4 +1,4 @@
-/** What the monitor and the prober need from their surroundings. They use callbacks only, so that they also run on simulated time. */
+/** The timers, storage and SDK calls that are injected into ./monitor.ts and ./prober.ts. All use callbacks, so tests can run them on simulated time. */
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TsaClient } from '#sdk/index.js';

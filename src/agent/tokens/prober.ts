@@ -1,7 +1,4 @@
-/**
- * Sends the agent's own requests to the TSA, and tells the monitor what they have shown. ../core/token-check.ts and
- * ../core/availability.ts make the decisions.
- */
+/** Sends the agent's probes to the TSA, and passes the results to ./monitor.ts. ../core/token-check.ts and ../core/availability.ts make the decisions. */
 
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { sha256, tokenDigest } from '#base/crypto.js';

@@ -1,9 +1,9 @@
 /**
- * Has the hash of each token written to the journal before the gate passes the token on. The journal belongs to the SDK on the main
- * thread, so this class sends the hashes there in batches. One batch is under way at a time, and the next one fills meanwhile, so a token
- * waits for at most two syncs.
+ * Makes sure that the hash of each token is on disk before the gate passes the token on. The SDK on the main thread writes the hashes, so
+ * this class sends them there in batches. One batch is under way at a time, and the next batch fills meanwhile, so a token waits for at most
+ * two syncs.
  *
- * A token may leave only after the main thread has said that its hash is durable.
+ * A token is passed on only after the main thread has confirmed that the token's hash is durable.
  */
 
 import type { TokenEntry } from '#sdk/core/tokens/token-entry.js';

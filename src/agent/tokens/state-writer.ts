@@ -1,4 +1,4 @@
-/** Writes the monitor's state when it has changed, one write at a time. A slow disk gets only the newest state. */
+/** Saves the agent's state about tokens (./monitor.ts) after each change, one write at a time. If the disk is slow, intermediate states are skipped. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { errorText, throttled, type Log } from '../log.js';
