@@ -1,4 +1,4 @@
-/** Writes a certificate request (PKCS#10, RFC 2986) for an ECDSA P-256 key. TSAs, nodes and people all join with one. */
+/** Writes a certificate request (PKCS#10, RFC 2986) for an ECDSA P-256 key. TSAs, nodes and people all enrol with such a request. */
 
 import { bitString, context, encode, integer, oid, sequence, setOf, utf8String } from './der.js';
 import { oids } from './oids.js';

@@ -1,4 +1,4 @@
-/** Decompression (RFC 1951) of data that anybody may have written. It is synchronous and the same in Node and in browsers. */
+/** Decompresses untrusted DEFLATE data (RFC 1951). The code is synchronous, and the same in Node and in browsers. */
 
 import { Inflate } from 'fflate/browser';
 import { concat } from './bytes.js';

@@ -1,4 +1,4 @@
-/** Tells whether a host is this very machine, from its spelling alone. */
+/** Tells whether a host name or address means this machine (loopback), from its text alone and without DNS. */
 
 /** 127.0.0.0/8, also as an IPv4-mapped IPv6 address in either notation. */
 const IPV4 = /^(?:[0:]+:ffff:)?127(?:\.\d{1,3}){3}$|^[0:]+:ffff:7f[\da-f]{2}:[\da-f]{1,4}$/;

@@ -1,4 +1,4 @@
-/** The folders that file systems, file servers and desktops make for themselves, in a place where a user keeps files. */
+/** Recognises the folders, such as `.Trashes`, that file systems, file servers and desktops create among a user's own files. */
 
 const SYSTEM_FOLDERS = new Set(
   [

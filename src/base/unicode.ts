@@ -1,4 +1,4 @@
-/** Decodes files in which nothing may be guessed, such as keys, passwords, configurations and evidence in PEM. */
+/** Decodes UTF-8 and UTF-16 text without guessing at legacy encodings, for files such as keys, passwords, configurations and evidence in PEM. */
 
 /** A byte order mark of UTF-8 or UTF-16, as editors on Windows put it before a text. */
 export const hasByteOrderMark = ([first, second, third]: Uint8Array): boolean =>

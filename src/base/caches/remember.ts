@@ -1,4 +1,4 @@
-/** Lets a program that asks many similar questions, such as `taactl check` on a folder, do the work for each distinct input once. */
+/** Memoises results, so that a program with many similar questions, such as `taactl check` on a folder, does the work for each distinct input once. */
 
 import { latin1Of } from '../bytes.js';
 import { sha256 } from '../crypto.js';

@@ -1,6 +1,6 @@
 /**
- * Limits what the bytes of a file become when they are decoded. A limit on bytes is not enough: an empty map takes one byte in a file, and
- * about 200 in the heap. So the items are weighed first, in one pass that builds nothing.
+ * Limits the memory that a CBOR file takes once it is decoded. A limit on the file's size is not enough: an empty map takes one byte in a
+ * file, and about 200 in the heap. So the heap size is estimated first, in one pass that builds nothing.
  *
  * This check stands outside the decoder, because the state machine uses that decoder, and must go on accepting the same bytes.
  */

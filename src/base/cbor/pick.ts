@@ -1,6 +1,6 @@
 /**
- * Decodes selected keys of a CBOR map and skips the rest. A log record holds kilobytes of evidence, which a scan of millions of records for
- * a few fields does not need.
+ * Decodes selected keys of a CBOR map and skips the rest. This speeds up a scan of millions of log records for a few fields, because each
+ * record also holds kilobytes of evidence.
  */
 
 import { shortAsciiText } from '../bytes.js';

@@ -1,4 +1,4 @@
-/** What `Math` lacks for bigints. The result keeps the type of the arguments, so the later of two `TaiNs` is a `TaiNs`. */
+/** Functions such as `min` and `max` for bigints, which `Math` lacks. The result keeps the arguments' type, so the later of two `TaiNs` is a `TaiNs`. */
 
 export const min = <Value extends bigint>(a: Value, b: Value): Value => (a < b ? a : b);
 

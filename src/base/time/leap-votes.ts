@@ -1,8 +1,8 @@
 /**
- * Decides whether a leap second comes, from three inputs: the approved leap-seconds.list, the leap indicators of the NTP
- * servers, and an operator's recorded entry. All inputs that say something must agree, and the list or the operator must be
- * among them: a leap indicator can veto a leap second but never cause one. Anything else is a doubt, and nothing is issued
- * across a doubtful midnight. docs/internals/clock.md has the truth table; a test compares it with this file.
+ * Decides whether a leap second comes, from three inputs: the approved leap-seconds.list, the leap indicators of the NTP servers, and an
+ * operator's recorded decision. All inputs that say something must agree, and the list or the operator must be among them: a leap indicator
+ * can veto a leap second but never cause one. Otherwise the leap second is *doubtful*, and nothing is issued across that midnight.
+ * docs/internals/clock.md has the truth table; a test compares that table with this file.
  */
 
 /** +1: 23:59:60 is inserted, −1: 23:59:59 is left out, 0: neither. */

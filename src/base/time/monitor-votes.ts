@@ -1,4 +1,7 @@
-/** How the monitors of a reference are counted: one rule for the clock's quarantine, the criteria and `taactl doctor`. */
+/**
+ * Decides whether enough monitors disagree with the reference to stop a node's clock. The clock itself, the compliance checks and
+ * `taactl doctor` share this rule.
+ */
 
 export interface Monitor {
   readonly name: string;
