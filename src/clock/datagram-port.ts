@@ -1,4 +1,4 @@
-/** A bound UDP socket whose datagrams carry time stamps. */
+/** Opens a bound UDP socket that sends each datagram at once, so that a time stamp which is taken just before sending is accurate. */
 
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';

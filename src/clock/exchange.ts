@@ -1,4 +1,4 @@
-/** One NTP request and its response over UDP. Each request has its own socket and its own random nonce, and expires after the window. */
+/** One NTP request and its response over UDP. Each request has its own socket and its own random nonce, and times out if no response comes. */
 
 import { randomBytes } from 'node:crypto';
 import { decodeNtp, encodeRequest } from './core/packets/ntp-packet.js';

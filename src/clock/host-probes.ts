@@ -1,4 +1,4 @@
-/** Probes for interruptions of the host that the monotonic clock does not show. Injected, so that tests can simulate them. */
+/** Detects interruptions of the host that the monotonic clock does not show, such as a suspend. The detectors are injected, so tests can simulate them. */
 
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { DisruptionMarker, VMCLOCK_HEAD_BYTES, parseVmClock } from './core/packets/vmclock.js';

@@ -1,9 +1,11 @@
 /**
- * The file that persists the clock's memory. It is replaced atomically, so a crash leaves the old or the new version intact.
+ * Reads and writes the clock's *memory*: the state that a node's clock keeps across restarts. The file is replaced atomically, so a crash
+ * leaves the old or the new version intact.
  *
- * It has two lines: the JSON body (version, host, clocksource, memory) and its SHA-256. The drift describes one oscillator, so it is
- * dropped on a different or unidentifiable host, or another clocksource. All restrictions (latches, epoch, high-water mark, back-off,
- * budget) are always kept. A damaged file may have held a latch, so the clock then starts quarantined.
+ * The file has two lines: the JSON body (version, host, clocksource, memory) and its SHA-256. The measured drift describes one oscillator,
+ * so the drift is dropped on a different or unidentifiable host, or with another clocksource. All restrictions are always kept: latched
+ * faults, the epoch, the latest time served, and the back-off and rate limit of polling. A damaged file may have held a latched fault, so
+ * the clock then starts in quarantine, and serves no time.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,6 +1,7 @@
 /**
- * Reads the host's clocks. CLOCK_MONOTONIC is the oscillator. The wall clock is used for polling budgets and
- * probes only; the served time never depends on it.
+ * Reads the host's clocks. A node's time is extrapolated with CLOCK_MONOTONIC, *the oscillator*. The wall clock
+ * serves only to limit the rate of polling and to detect interruptions of the host; the served time never
+ * depends on the wall clock.
  */
 
 import { uptime } from 'node:os';

@@ -1,4 +1,4 @@
-/** Reads the clock from any thread. A reader remembers the last time that it returned, so that its time never goes back. */
+/** Reads the node's clock from any thread. Each instance remembers the last time that it returned, and never returns an earlier time. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { ClockReading, MonoNs, TaiNs } from '#base/time/types.js';

@@ -1,8 +1,8 @@
 /**
  * The socket of one NTP request: connected, on an ephemeral port of its own (RFC 9109).
  *
- * The promised bound rests on two time stamps. m1 is taken right before `send`, which on a connected socket hands the packet
- * to the kernel before it returns; m4 is taken by the first statement of the message handler. No cryptography runs in between.
+ * The clock's error bound rests on two time stamps. m1 is taken right before `send`, which on a connected socket hands the packet to the
+ * kernel before it returns; m4 is taken by the first statement of the message handler. No cryptography runs in between.
  */
 
 import { createSocket } from 'node:dgram';

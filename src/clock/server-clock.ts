@@ -1,4 +1,4 @@
-/** Measures a server's clock once by NTP. The result is only compared and never enters the estimate, so it needs no thread of its own. */
+/** Measures a server's clock once by NTP. The result serves only for comparison and never steers the node's clock, so no worker thread is needed. */
 
 import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';

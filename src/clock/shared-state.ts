@@ -1,7 +1,7 @@
 /**
- * The state that the worker publishes in shared memory, under a sequence lock. An odd generation means that a write is in
- * progress; if it is even and the same before and after a read, the values read are consistent. Readers never block on the
- * worker: if it died during a write, they keep using the last consistent state, whose bound goes on growing.
+ * The clock's state, which the clock's worker thread publishes in shared memory under a sequence lock. An odd generation number means that a
+ * write is in progress. If the number is even and the same before and after a read, the values read are consistent. Other threads never
+ * block on the worker: if the worker died during a write, they keep using the last consistent state, whose error bound goes on growing.
  */
 
 import { deserialize, serialize } from 'node:v8';

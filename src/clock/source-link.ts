@@ -1,6 +1,6 @@
 /**
- * The link from the clock's thread to one source: it finds the source's addresses and sends requests to them. There is one kind
- * of link per transport. The discipline (core/) sees only requests, responses and timeouts.
+ * The connection from the clock's thread to one time source. A link finds the source's addresses and sends requests to them. There is one
+ * kind of link per transport. The logic that steers the clock (./core) sees only requests, responses and timeouts.
  */
 
 import { lookup } from 'node:dns/promises';

@@ -1,4 +1,4 @@
-/** The time sources as a caller describes them: which combinations can work, and what the worker is told about each. */
+/** The options that describe a clock's time sources. This file checks that the sources can work together, and prepares their settings for the worker. */
 
 import { isIPv4 } from 'node:net';
 import { max } from '#base/time/arithmetic.js';

@@ -1,9 +1,10 @@
 /**
- * Holds each request to a public server until the budget that paid for it is on disk. Otherwise a node that keeps crashing before that
- * write, for example while its main thread replays a damaged log, would ask at every start for free.
+ * Delays each request to a public time server until the clock has saved to disk that the request counts against the server's rate limit.
+ * Otherwise a node that keeps crashing before that write, for example while its main thread replays a damaged log, would exceed the rate
+ * limit by asking at every start.
  *
- * A disk that is full or hangs must not take the clock's reference away. Requests are then sent unstored, at the rate at which the budget
- * refills, and the first one only after such an interval.
+ * A disk that is full or hangs must not cut the clock off from its reference. Requests are then sent without the write, at the long-term
+ * rate that the limit allows. Even the first request waits for one interval of that rate.
  */
 
 import { HOUR } from '#base/time/types.js';

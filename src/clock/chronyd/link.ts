@@ -1,4 +1,4 @@
-/** The link to the host's chronyd, whose tracking reports become samples (../core/host-clock/host-report.ts). */
+/** Uses the host's chronyd as a time source: its tracking reports become clock samples (../core/host-clock/host-report.ts). */
 
 import type { ClockProfile } from '../core/profile.js';
 import { measureWallOffsetRange } from '../monotonic.js';

@@ -1,10 +1,12 @@
 /**
- * Turns the kernel's stamps into instants of the oscillator. The stamps are on CLOCK_REALTIME, whose difference from CLOCK_MONOTONIC only a
- * step or a suspend changes, because slewing moves both alike. That difference is measured before the request and after the answer.
+ * Converts the kernel's time stamps of packets to the monotonic clock. The stamps are on CLOCK_REALTIME. Only a step or a suspend changes
+ * its difference from CLOCK_MONOTONIC, because slewing affects both clocks alike. That difference is measured before the request and after
+ * the response.
  *
  *   m1 ──── sent ════════ arrived ──── m4
  *
- * Invariant: a stamp only narrows the two times that the program has read itself. Whatever does not fit, those times stay.
+ * Invariant: the stamps can only narrow the interval from m1 to m4, the two times that the program has read itself. If the stamps do not fit
+ * into that interval, m1 and m4 are used.
  */
 
 import { monoNs, type MonoNs } from '#base/time/types.js';

@@ -1,6 +1,7 @@
 /**
- * Sends the requests of one reference with the kernel's time stamps, which leave out the time that Node takes to send a packet and to wake
- * up for its answer. Where the kernel gives no usable stamps, the requests go through Node's sockets, and the status says why.
+ * Sends the NTP requests to one reference through sockets with the kernel's time stamps. These stamps leave out the time that Node takes to
+ * send a packet and to wake up for the response. Where the kernel gives no usable stamps, the requests go through Node's sockets, and the
+ * status says why.
  */
 
 import { messageOf } from '#base/thrown.js';

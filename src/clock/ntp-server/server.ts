@@ -1,6 +1,6 @@
 /**
- * An NTPv4 server (RFC 5905, client/server mode) with AES-CMAC (RFC 8573). Nodes, the agent and the laboratory's reference clock
- * all use it. It answers on the thread that starts it, so start it on one that is otherwise idle.
+ * An NTPv4 server (RFC 5905, client/server mode) with AES-CMAC (RFC 8573). Nodes, the agent and the laboratory's reference clock all use it.
+ * The server answers on the thread that starts it, so choose a thread that is otherwise idle.
  *
  * Invariant: a response is never longer than its request, and the server keeps no state about clients. It therefore amplifies
  * nothing, and a flood takes no memory.

@@ -1,6 +1,7 @@
 /**
- * The link to a monitor that uses NTS. Key establishment comes first and names the NTP server. Keys and cookies belong to one server, so
- * only one address is polled. Without keys the source has no address, so that no polling budget is wasted.
+ * The connection to a monitor that uses Network Time Security (NTS). Key establishment comes first and names the NTP server. Keys and
+ * cookies belong to one server, so only one address is polled. Without keys the source has no address, so no useless request counts against
+ * its rate limit.
  */
 
 import type { ClockProfile } from '../core/profile.js';

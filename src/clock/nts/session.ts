@@ -2,9 +2,9 @@
  * The state of an NTS client for one server (RFC 8915 §5.7): two keys and a stock of cookies. Each cookie is sent only once, so
  * that requests cannot be linked by them. Each authenticated response brings new ones.
  *
- * When the cookies are used up, or the server does not recognise them (NTSN), new keys must be established. An NTSN message is
- * not authenticated. It is believed only if the request gets no authentic response within its window, and key establishments
- * back off exponentially until one leads to an authenticated response.
+ * When the cookies are used up, or the server does not recognise them (NTSN), new keys must be established. An NTSN message is not
+ * authenticated. It is believed only if the request times out without an authentic response. Key establishment then backs off exponentially
+ * until an attempt leads to an authenticated response.
  */
 
 import { randomBytes } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
- * Finds the IP address at which a node asks a peer's clock. A host name is looked up every hour. While the peer is silent, the name is looked
- * up every few seconds, because the peer may have moved, and each such look-up turns to the name's next address. While the name server
- * fails, the known addresses stay in use.
+ * Finds the IP address at which a node queries a peer's clock. A host name is looked up every hour. While the peer is silent, the name is
+ * looked up every few seconds, because the peer may have a new address, and each such look-up switches to the name's next address. While the
+ * name server fails, the known addresses stay in use.
  */
 
 import { lookup } from 'node:dns/promises';
