@@ -1,6 +1,7 @@
 /**
- * The receipt of a monthly report, which serves as its signature for a subscriber who cannot derive the report from the log. It proves two
- * records under one published checkpoint: that a node derived a file with this hash, and that the cluster confirmed it.
+ * Encodes and verifies the receipt of a monthly report. The receipt takes the place of a signature for a subscriber, who cannot derive the
+ * report from the log. It proves two records under one published checkpoint: that a node derived a report with this hash, and that the
+ * cluster confirmed the report.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,12 +1,13 @@
 /**
- * Tells a provisional answer that is *overdue* from one that only has to wait. Whoever sends the evidence can make any answer provisional,
- * by leaving out the doubts file or by sending the files of an earlier day. A program must not accept such an answer, so it exits with 6.
+ * Decides whether a provisional answer is *overdue*, or only has to wait for later evidence. Whoever sends the evidence can make any answer
+ * provisional, by leaving out the doubts file or by sending the files of an earlier day. A program must not accept an overdue answer, so
+ * `taactl` exits with 6.
  *
  *   token ── two days ── settlement ───── seven days ─────┬──────────▶ the reader's present
  *   unsettled evidence:  [────────── waits ──────────────][─ overdue ─▶
  *
- * Nothing ages without a present time. That is how the answer of a running cluster is judged, which no sender has chosen. Only an answer
- * that can never become final is overdue there too.
+ * Evidence that comes straight from a running cluster is judged without a present time, because no sender has chosen that evidence. An
+ * answer is then overdue only if it can never become final.
  */
 
 import { min } from '#base/time/arithmetic.js';

@@ -1,4 +1,4 @@
-/** The reader's present time, against which evidence ages. The library reads no clock, so its callers say what time it is. */
+/** The current time, against which the age of evidence is judged. The library reads no clock, so callers pass the time in. */
 
 import { taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The answers about a moment or a certificate, and what each of their parts contributes. ../moment/rules/device.ts weighs the parts. */
+/** The types of the answer about a moment or an audit certificate, and of its parts, such as the clock. ../moment/rules/device.ts combines the parts. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';

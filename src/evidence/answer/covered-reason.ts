@@ -1,6 +1,7 @@
 /**
- * The rules that give a Yes or Provisional its reason, and tell the holder of a document what a final answer still needs. They change no
- * answer. The first rule that applies decides. docs/reference/formats.md, "The answer", has the same list under the same names.
+ * The rules that choose the reason for a Yes or a provisional answer, and tell the holder of a document what a final answer still needs.
+ * They change no answer. The first rule that applies decides. docs/reference/formats.md, "The answer", has the same list under the same
+ * names.
  */
 
 import type { TaiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The reasons that a doubt gives an answer. */
+/** Builds the reason codes with which an answer names a doubt, or a contradiction between two doubts files. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import { amendmentKindOf, type Doubt } from '../doubts/doubt.js';

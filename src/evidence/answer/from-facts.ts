@@ -1,9 +1,10 @@
 /**
- * Adds up the facts of several sources (./token-facts.ts), and turns the sum into the answer about a token. The sum has the form of a source.
- * So the sources of each TAA are added up first, and then the sums of the TAAs, by the same function.
+ * Combines the facts that several sources of evidence prove about a token (./token-facts.ts), and derives the answer from the result. The
+ * result has the same type as a source. So one function first combines the sources of each TAA, and then the results of the TAAs.
  *
- * Whoever sends files chooses their devices, their dates and their records. So no source is ever chosen in place of another.
- * Invariant: an objection of any source counts until one of the proofs in `endings` ends it, in whatever order the files came.
+ * Whoever sends files chooses which devices, dates and records the files cover. So no source is ever chosen in place of another. Invariant:
+ * an *objection* to the token, such as a doubt, from any source counts until one of the proofs in `endings` removes it, in whatever order
+ * the files came.
  */
 
 import { max } from '#base/time/arithmetic.js';

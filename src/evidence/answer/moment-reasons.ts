@@ -1,6 +1,7 @@
 /**
- * Chooses the reasons for the answer of the single audits about a moment: which device decides, which of its parts (./parts.ts), and what
- * the reader can do. The row of a holder and the full description for an auditor both word the list of `momentReasons`.
+ * Chooses the reasons for an answer that rests on individual audits, and not on a coverage statement: which device decides, which part of
+ * the answer (./parts.ts), and what the user can do. The short result for the holder of a document and the full description for an auditor
+ * both use `momentReasons`.
  */
 
 import type { TaiNs } from '#base/time/types.js';

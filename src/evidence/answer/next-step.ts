@@ -1,6 +1,6 @@
 /**
- * Tells a program what to do about an answer: wait, fetch something, or ask the sender. The step comes from the same reasons that tell a
- * person what to do (../reasons/table.ts), so the field and the sentences agree. It changes no answer.
+ * Tells a program what to do about an answer: wait, fetch something, or ask the sender of the document. This *next step* comes from the same
+ * reasons that tell a person what to do (../reasons/table.ts), so programs and people get the same advice. The step changes no answer.
  */
 
 import type { TaiNs } from '#base/time/types.js';

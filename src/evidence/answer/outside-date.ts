@@ -1,6 +1,7 @@
 /**
- * The demand for an *outside date*: the time by which a time-stamping service of the holder's choice saw the token's record. The TAA dates its
- * own records, so a copy of the cluster with its clocks set back can record a token weeks after its date. That copy gets no old time-stamp.
+ * Checks an optional demand of a document's holder: that a time-stamping service of the holder's choice saw the token's record in time (an
+ * *outside date*). The TAA dates its own records, so a copy of the cluster with its clocks set back can record a token weeks after the
+ * token's date. But that copy cannot get a backdated anchor from the outside service.
  *
  *   true time      ── genTime ── list ── anchor ─────── two days ─────── list of a copy ── anchor ──
  *                                        in time                                           late

@@ -1,4 +1,4 @@
-/** Why a question cannot be answered, whatever the evidence. The released type of these refusals has their texts in both languages. */
+/** The refusals of a question that no evidence could answer, such as one about an unreadable token. Their public type has texts in English and Japanese. */
 
 import { tokenFaults, type TokenFault } from '../token/faults.js';
 

@@ -1,4 +1,4 @@
-/** Every order of the answers. The orders differ because each settles another kind of disagreement. */
+/** The rankings of answers, such as from Yes to Altered. Each ranking picks the deciding answer in a different case: among stamps, TAAs or devices. */
 
 import type { Answer } from './answer.js';
 

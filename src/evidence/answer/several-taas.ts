@@ -6,8 +6,8 @@
  *   the new TAA serves                   [─────────────────────────]
  *   whose no counts      [───── old ─────][─ both ─][───── new ─────]
  *
- * ./from-facts.ts decides. This file adds the thefts that each TAA knows, and lets the reason name every other TAA, so that a file which is
- * left out shows.
+ * ./from-facts.ts decides. This file adds the key thefts that each TAA knows of. It also names every other TAA in the answer's reason, so
+ * that the holder notices if the evidence of a TAA is missing.
  */
 
 import { hexOf } from '#base/bytes.js';

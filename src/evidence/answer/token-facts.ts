@@ -1,9 +1,9 @@
 /**
- * The facts that one *source* proves about a token. A source is an evidence file, or the brackets of one history read together.
- * ./from-facts.ts adds up the facts of all sources and all TAAs.
+ * The facts that one *source* proves about a token. A source is an evidence file, or all brackets from one *history* (the log between two
+ * recoveries). ./from-facts.ts combines the facts of all sources and all TAAs.
  *
- * Facts about single audits do not add up across a recovery or between devices. For example, a pass of one host and a lease of another make
- * no Yes. So a source judges its own audits (../moment/rules), and states only the outcome here.
+ * Facts about single audits cannot be combined across a recovery or between devices. For example, a pass of one host and a lease of another
+ * make no Yes. So a source judges its own audits (../moment/rules), and states only the outcome here.
  */
 
 import { equalBytes } from '#base/bytes.js';

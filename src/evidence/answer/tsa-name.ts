@@ -1,4 +1,4 @@
-/** The name of a TSA. Records name a device only by an opaque id, so offline the name comes from its time-stamping units. */
+/** Finds the name of a TSA. Records name a device only by an opaque id, so an offline verifier takes the name from the certificates of the TSA's units. */
 
 import { DerError, DerReader, Tag } from '#base/der.js';
 import type { JudgedMoment } from '../moment/index.js';

@@ -1,4 +1,4 @@
-/** What a statement says about its measurement, and the comparison of that with the measurement's record in the log. */
+/** Reads what an audit certificate's signed content (the *statement*) says about the measurement, and compares that with the measurement's log record. */
 
 import { equalBytes } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';

@@ -1,4 +1,7 @@
-/** Answers for tokens from an evidence file. It never says no, because a statement does not tell why a time is not covered. */
+/**
+ * Answers for tokens from the coverage statements in an evidence file. The answer is never No, because a statement does not say why a time
+ * is not covered.
+ */
 
 import { min } from '#base/time/arithmetic.js';
 import { equalBytes, hexOf } from '#base/bytes.js';

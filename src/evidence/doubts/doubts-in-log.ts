@@ -1,6 +1,6 @@
 /**
- * Derives the doubts from the records of a log of any state machine version. From version 7 on the state keeps them, and `recorded` is the
- * same as that state. Earlier records have the same causes, but the state does not know them until an order enters them.
+ * Derives the doubts from the records of a log of any state machine version. From version 7 on, the replicated state keeps the doubts, and
+ * `recorded` equals that state. Records of earlier versions cause doubts too, but the state lacks those doubts until an order enters them.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,6 +1,7 @@
 /**
  * The doubts file: all doubts that concern one device as of a date, with the proof that none is left out. Like a certificate revocation
- * list it is fetched apart from the evidence and can be fetched again, so it serves with any receipt or bracket of the device.
+ * list, the file is fetched separately from other evidence and can be fetched again, so it can be used with any receipt or bracket of the
+ * device.
  */
 
 import { min } from '#base/time/arithmetic.js';

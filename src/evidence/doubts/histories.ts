@@ -1,12 +1,12 @@
 /**
- * Merges the doubts files of one device. A *history* is the log between two recoveries. Within a history, a doubt in force never leaves the
- * lists, and only an order amends it. A later file that keeps this rule *continues* an earlier one. Two signed files that break the rule are a
- * *contradiction*: the log was rewritten, or one of its records is false.
+ * Merges the doubts files of one device. A *history* is the log between two recoveries. Within a history, a doubt in force never disappears
+ * from later files, and only an order amends the doubt. A later file that keeps this rule *continues* an earlier one. Two signed files that
+ * break the rule are a *contradiction*: the log was rewritten, or one of its records is false.
  *
  *   the log      ── copied ── doubt 7 ── file E ──
  *   its copy           └──────────────────────────── file L, without doubt 7
  *
- * Invariant: a file is dropped only for one that continues it, so no further file takes a doubt away without an order.
+ * Invariant: a file is dropped only in favour of a file that continues it, so adding a file never removes a doubt without an order.
  */
 
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -1,6 +1,6 @@
 /**
- * Evidence never goes back: which file may replace a published one. Dates decide nothing here, because a false time or a log that was
- * rolled back would win.
+ * Decides whether a new evidence file or doubts file may replace the published one, so that publishing never loses a day or a doubt. The
+ * files' dates are ignored, because otherwise a file with a false time or from a rolled-back log could win.
  */
 
 import type { VerifiedEvidence } from '../coverage/file.js';

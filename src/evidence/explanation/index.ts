@@ -1,6 +1,6 @@
 /**
- * Gathers what the details of an answer show beyond its parts. The details are for a party's technical adviser, who must find in them
- * whatever the other party could find in the same evidence. Nothing here changes an answer.
+ * Gathers the audits and doubts around a moment for the detailed view of an answer. That view is for the technical adviser of a party to a
+ * dispute, and must show everything that the opposing party could find in the same evidence. Nothing here changes an answer.
  */
 
 import type { DeviceCase } from '../moment/cases/device-case.js';

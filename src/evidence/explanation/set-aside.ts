@@ -1,4 +1,4 @@
-/** Finds the doubts that are in force near a moment, and yet do not count against it. Silence about them would read as concealment. */
+/** Finds the doubts that are in force near a moment but do not apply to that moment. The details of an answer list them, so as not to seem to hide them. */
 
 import type { TaiInterval } from '#base/time/types.js';
 import { certificateOf } from '../answer/findings.js';

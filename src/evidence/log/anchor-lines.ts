@@ -1,5 +1,5 @@
 /**
- * Carries outside time-stamps in the checkpoint that they stamp, each as a further signature line. Every verifier ignores the lines of unknown
+ * Embeds anchors in the checkpoint that they stamp, each as a further signature line. Every verifier ignores the signature lines of unknown
  * keys, whereas a new field or a new part of a proof file would make older verifiers refuse the file.
  */
 

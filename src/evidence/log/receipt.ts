@@ -1,7 +1,7 @@
 /**
- * The receipt bundle: one file that proves, without a server, that a certificate's record is in the log. It holds the
- * leaf with its audit path, the checkpoint, the certificate with its chain, and the policy version. The record of the
- * measurement is there as well, because the certificate's serial number is its position.
+ * The receipt bundle: one file that proves, without a server, that a certificate's record is in the log. The file holds the leaf with its
+ * Merkle inclusion proof, the checkpoint, the certificate with its chain, and the policy version. The record of the measurement is there as
+ * well, because the certificate's serial number is the position of that record.
  *
  * `verifyReceipt` checks only that both leaves are at their positions in a published checkpoint.
  * ../certificate/bundle.ts checks what the leaves and the certificate say.

@@ -1,4 +1,7 @@
-/** One record under a published checkpoint. It convinces a TSA, which cannot read the log (docs/reference/formats.md, "Distrusted roots"). */
+/**
+ * Encodes and verifies the proof that a published checkpoint contains one record. A TSA needs such proofs because it cannot read the log
+ * (docs/reference/formats.md, "Distrusted roots").
+ */
 
 import { encode, type CborLimits, type CborMap } from '#base/cbor.js';
 import { decodeFile } from '#base/cbor/budget.js';

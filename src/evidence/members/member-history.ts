@@ -1,6 +1,7 @@
 /**
- * The membership history that a node shows to its peers and clients, who may be out of date: the signed steps from the genesis
- * (./membership-chain.ts). The receiver verifies them itself, so one peer is enough.
+ * The history of the cluster's membership, which a node sends to peers and clients whose list of members may be out of date. The history
+ * consists of the signed changes (*steps*) since the genesis (./membership-chain.ts). The receiver verifies the steps itself, so one node is
+ * enough as a source.
  *
  * A step is *settled* when a published checkpoint attests it, or when it is a recovery, which the keys of a quorum have allowed. The last
  * step may not be settled yet: it then proves only that an administrator ordered it.

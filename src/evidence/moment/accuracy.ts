@@ -1,7 +1,7 @@
 /**
- * Compares the accuracy that a token states with what the audits measured. The *claimed* moment is `genTime` ± that accuracy. It is
- * *disproved* if an audit around it, or the agent's probes that such an audit reports, found the clock further off than that, although
- * within the limit:
+ * Compares the accuracy that a token states with what the audits measured. The *claimed* moment is `genTime` ± that accuracy. The claim is
+ * *disproved* if the clock was found further off than that accuracy, although within the limit. That result may come from an audit around
+ * the moment, or from the agent's probes that such an audit reports:
  *
  *   claimed                              [genTime]
  *   true time by the audits     [──]

@@ -1,9 +1,9 @@
 /**
- * The anchors file: outside time-stamps on checkpoints, each with proof that its tree holds the certificates of some audits. It is a file
- * of its own, because it exists only a day after the audits, and fits any receipt or bracket of them.
+ * The anchors file: outside time-stamps on checkpoints, each with proof that the checkpoint contains the certificates of some audits. The
+ * anchors have a file of their own, because they exist only a day after the audits, and fit any receipt or bracket of those audits.
  *
- * A time-stamp counts only under roots that the verifier chose. Leaving one out can only make an audit look younger, so the cluster does
- * not sign the file. It changes no answer: it shows since when nobody, not even the TAA, could have rewritten the audits.
+ * A time-stamp counts only under roots that the verifier chose. Leaving a time-stamp out can only make an audit look younger, so the cluster
+ * does not sign the file. The file changes no answer: it shows since when nobody, not even the TAA, could have rewritten the audits.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,12 +1,12 @@
 /**
- * Finds what a yes rests on. Audits measure a clock now and then; the *basis* says what tied the tokens in between to that clock. A device
- * signs what it checks into the readings of each audit, from state machine version 9 on.
+ * Finds what a yes rests on. Audits measure a clock now and then; the *basis* says what tied the tokens in between to that clock. From state
+ * machine version 9 on, a device states in the signed readings of each audit how it checks its tokens.
  *
  *   audits           ── gate ──── gate ──── hostClock ──── hostClock ──
  *   basis                 [─ gate ─][────── hostClock ─────────]
  *
- * Invariant: the basis is never stronger than what any audit states on which the answer rests, because nothing shows when between two audits
- * a device changed. It changes no answer.
+ * Invariant: the basis is never stronger than the weakest basis among the audits on which the answer rests, because nothing shows when a
+ * device changed its checks between two audits. The basis changes no answer.
  */
 
 import { isWithdrawn, type Doubt } from '../doubts/doubt.js';

@@ -1,9 +1,9 @@
 /**
- * The bracket: one file with everything that answers for a moment. It holds the receipts of the audits around it, as they are,
- * and further records, all proven under one checkpoint: numbers of audits and restrictions can repeat after a recovery. It also
- * holds the certificates of the device's time-stamping units, which records name only by a hash.
+ * The format of a bracket: one file with all the evidence about a moment. A bracket holds the unchanged receipts of the audits around the
+ * moment, and further records. All are proven under one checkpoint, because the numbers of audits and restrictions can repeat after a
+ * recovery. A bracket also holds the certificates of the device's time-stamping units, which records name only by a hash.
  *
- * This file is about the format; ./index.ts judges what is in it.
+ * ./index.ts judges the contents of a bracket.
  */
 
 import { encode, type CborLimits, type CborObject } from '#base/cbor.js';

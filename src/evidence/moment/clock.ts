@@ -1,6 +1,6 @@
 /**
- * Decides whether the TSA's clock was vouched for at a moment. `before` is the last pass before the moment, and `after` the next pass after
- * it. There are two grounds:
+ * Decides whether the TSA's clock was vouched for at a moment. `before` is the last pass before the moment, and `after` the first pass after
+ * the moment. Audits vouch for a clock on two grounds:
  *
  * - A *bracket*: nothing between the two passes speaks against the clock. It is the stronger ground, because it shows the clock right on
  *   both sides of the moment.
@@ -9,7 +9,8 @@
  * A *lapse* is a record that a lease ran out without a further certificate. The interlock was then closed, so what came later says nothing
  * about the tokens of that lease.
  *
- * Invariant: a failure takes the yes from every moment since the last pass, unless it is shown to have come after the lease had ended.
+ * Invariant: a failed audit removes the Yes from every moment since the last pass, unless the failure is shown to have come after the lease
+ * had ended.
  *
  *   audits     ─ pass ──── pass ──── fail ──── pass ──── pass ─────────────── fail ─
  *   leases       [───────────────────]         [──────────────────] lapse

@@ -1,6 +1,6 @@
 /**
- * Reads what records say about the state of their device, and follows its units and its group through a moment. From state machine version 8
- * on, each change is a numbered record, so a gap in the numbers shows that the evidence leaves one out.
+ * Reads a device's state from the records, and tracks which units and which group the device had during a moment. From state machine version
+ * 8 on, each change is a numbered record, so a gap in the numbers shows that the evidence leaves out a change.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,6 +1,6 @@
 /**
- * Answers the question about a moment for one device, from evidence that is already verified. This file asks the parts in turn (clock,
- * permission, signer, record and doubts), and lets `deviceRules` in ./rules decide the answer from these facts.
+ * Answers the question about a moment for one device, from evidence that is already verified. This file evaluates the parts of the answer in
+ * turn (clock, permission, signer, record and doubts), and lets `deviceRules` in ./rules decide the answer from these facts.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,7 +1,7 @@
 /**
  * Verifies the files that somebody gives as evidence about a moment, and sorts their contents for the code that judges the moment: the
- * audits that a device passed, and further records of failures and restrictions. All files must come from one device and one history of the
- * log, because the numbers of audits and records can repeat after a recovery.
+ * audits that a device passed, and further records of failures and restrictions. All files must come from one device and one *history* (the
+ * log between two recoveries), because the numbers of audits and records can repeat after a recovery.
  */
 
 import { max } from '#base/time/arithmetic.js';

@@ -1,4 +1,4 @@
-/** Facts that every description of an answer about a moment states beside the answer itself. */
+/** Derives the facts that every description of an answer about a moment shows, such as the widest limit of the audits and whether two sites measured. */
 
 import { rememberingEach } from '#base/caches/remember.js';
 import { max } from '#base/time/arithmetic.js';

@@ -1,12 +1,14 @@
 /**
- * Finds where the gate opened within the moment of a confirmed token. A token's accuracy may reach back before its lease, but the gate lets
- * no token pass without a lease, and a confirmed token shows that the gate knew the time.
+ * Finds the instant at which the gate began to let tokens pass, if that instant lies within the moment (`genTime` ± accuracy) of a confirmed
+ * token. The moment may begin before the device's lease. But the gate passes no token without a lease, and the confirmation shows that the
+ * gate knew the time, so only the rest of the moment is judged.
  *
  *   audits    ─ fail ─ fail ───── pass ───────────
  *   moment                  [──────── genTime ────────]
  *   judged for                    [───────────────────]
  *
- * Invariant: the evidence must prove that nothing permitted the earlier part. Leaving out a record therefore never shortens a moment.
+ * Invariant: the evidence must prove that nothing permitted issuing in the earlier part of the moment. Leaving out a record therefore never
+ * shortens a moment.
  */
 
 import { taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';

@@ -1,14 +1,14 @@
 /**
  * Decides whether the TSA was allowed to issue at a moment, which is one part of the answer about a token. The permission begins when an
  * audit is certified. It ends with the audit's lease, or earlier with a failed audit, a stop or a refused key. The permission is provisional
- * for two days, because a node that was cut off may record a stop that late. A restriction ends the permission at its recorded time, but
- * proves a prohibition only from the latest time at which it can have begun (./standing-time.ts).
+ * for two days, because a node that was cut off may record a stop that late. A *restriction*, such as a stop, ends the permission at its
+ * recorded time, but proves a prohibition only from the latest time at which it can have begun (./standing-time.ts).
  *
  * A confirmed token passed a gate that knew the time and held a lease. So the end of the lease or a failed audit counts against that token
  * only if it came before the whole moment. A stop counts in any part of the moment.
  *
- * A TSA that is audited by token never has a permission. For it, the answer says only whether something forbade it to issue, and
- * that is provisional in the same way.
+ * A TSA that is audited by token never has a permission. For such a TSA, the answer says only whether something forbade issuing, and that
+ * answer is provisional in the same way.
  */
 
 import type { TaiInterval } from '#base/time/types.js';

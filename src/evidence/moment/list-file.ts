@@ -1,6 +1,7 @@
 /**
- * The list file: `tokenList` records of one device with their proofs, either those that hold one token or all of one hour. It is a file of
- * its own, because older verifiers would refuse a bracket with such a record. ./recording.ts judges what is in it.
+ * The format of a list file: `tokenList` records of one device with their proofs, either the records that hold one token or all records of
+ * one hour. The lists have a file of their own, because older verifiers would refuse a bracket with such a record. ./recording.ts judges the
+ * lists.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,13 +1,13 @@
 /**
  * Decides whether a token is on record. A *recording unit* is a key all of whose tokens are listed in the log by their hashes. A list
  * *counts* for a token if it holds the token's hash, `genTime` lies in the *window* that the cluster wrote into its record, and the device's
- * key that signed it was not in doubt when it was recorded.
+ * key that signed the list was not in doubt when the list was recorded.
  *
  *   true time        ── token A ── list 1 ────── unit stolen ── token B, dated like A ── list 2 ──
  *   window of 1      [───────────────]
  *   window of 2                                                    [───────────────────────]
  *
- * A keeps its yes after the theft is reported. B gets none, even if the thief can bring it into list 2.
+ * A keeps its yes after the theft is reported. B gets none, even if the thief can get B into list 2.
  *
  * A recorded token is judged by the device whose list holds it, so the devices that share its key play no part. If that list is *confirmed*
  * (../token-lists.ts), the token carries its own proof of time, and what became of the TSA's clock does not matter either.

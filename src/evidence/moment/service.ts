@@ -1,6 +1,7 @@
 /**
- * Decides whether the evidence proves that its TAA served the device at a moment. A TAA says No about every time after a TSA has left it,
- * so its answer weighs against that of another TAA only for such moments (../answer/several-taas.ts).
+ * Decides whether the evidence proves that the device was a customer of this TAA at a moment. A TAA says No about every time after a TSA has
+ * left that TAA. So one TAA's answer counts against another TAA's answer only for the moments at which the first TAA served the device
+ * (../answer/several-taas.ts).
  *
  *   audits   ───── pass ── pass ──────── pass ── stop ──── pass ── fail ──── fail ── pass ── stop ─────
  *   leases           [───────────] lapse   [─────]           [─────]                   [─────]

@@ -1,9 +1,10 @@
 /**
- * Verifies the evidence that many tokens share only once, for a check of a whole folder. For example, 2,000 tokens of one minute have about
- * twelve brackets and one doubts file between them.
+ * Caches verified evidence during a check of a whole folder, so that evidence which many tokens share is verified only once. For example,
+ * 2,000 tokens of one minute have about twelve brackets and one doubts file between them.
  *
  * Only results that depend on nothing but the bytes of the files are remembered. Whatever depends on the token, such as its signer, its
- * record or its answer, is judged anew for each token. Each key is made of contents, because the numbers of records repeat after a recovery.
+ * record or its answer, is judged anew for each token. The cache is keyed by the files' contents, because the numbers of records repeat
+ * after a recovery.
  */
 
 import type { SignatureVerifier } from '#base/crypto.js';

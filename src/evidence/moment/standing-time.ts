@@ -1,6 +1,7 @@
 /**
- * Finds the latest time at which a restriction can have begun. While the leader's clock serves no time, cluster time stands still, and
- * records go on repeating it. A record's time is therefore only a lower bound. That is enough to take a Yes away, but not for a No.
+ * Finds the latest time at which a restriction, such as a stop, can have begun. While the leader's clock serves no time, cluster time is
+ * frozen, and all new records bear the frozen time. A record's time is therefore only a lower bound. A lower bound is enough to withhold a
+ * Yes, but not to prove a No.
  *
  *   true time       ── 10:00:00 ── token ──── stop ──── 10:05:00 ──▶
  *   cluster time       10:00:00 ─────────── 10:00:00    10:05:00

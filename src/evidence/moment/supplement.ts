@@ -1,6 +1,6 @@
 /**
- * The supplement: the receipts, records and lists of units that an answer needs and that the format of a bracket cannot hold. It is a file of
- * its own, because older verifiers would refuse a bracket with them. Most moments need none.
+ * The supplement: the receipts, records and lists of units that an answer needs and that the format of a bracket cannot hold. These items
+ * have a file of their own, because older verifiers would refuse a bracket that held them. Most moments need no supplement.
  */
 
 import { encode, type CborLimits } from '#base/cbor.js';

@@ -1,6 +1,7 @@
 /**
  * The one rule by which audits, the gate of the agent and the verifier decide whether a registered time-stamping unit signed a token. A unit
- * is its key, so a certificate that was renewed for the same key is the same unit. It counts while a registered certificate of it is valid.
+ * is identified by its key, so a certificate that was renewed for the same key is the same unit. A unit counts while one of its registered
+ * certificates is valid.
  */
 
 import { equalBytes } from '#base/bytes.js';

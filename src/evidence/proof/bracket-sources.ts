@@ -1,6 +1,7 @@
 /**
- * Lets the brackets of each history state their facts about a question (./decision.ts). The brackets of one history are read together, as one
- * source, because each may hold a release or a pass that another lacks. Numbers repeat after a recovery, so two histories are two sources.
+ * Derives the facts that brackets prove about a token or a moment, for ./decision.ts. All brackets of one *history* (the log between two
+ * recoveries) are read together as one source, because each bracket may hold a pass or a release from a stop that another lacks. The numbers
+ * of records repeat after a recovery, so two histories are two sources.
  */
 
 import { noFacts } from '../answer/token-facts.js';

@@ -1,6 +1,6 @@
 /**
- * Answers one question from the files that an evidence pool (./pool.ts) has gathered for it, and from all the doubts of that pool. Each
- * history of brackets and each evidence file states its facts, and ../answer/from-facts.ts adds them up.
+ * Answers one question about a token or a moment from the files and doubts in an evidence pool (./pool.ts). This file collects the facts
+ * that the brackets and the evidence files prove, and ../answer/from-facts.ts combines the facts into the answer.
  */
 
 import type { SignatureVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** Gives the answer of the single audits to a program that has fetched them from a log, such as `taactl cert get` or the console. */
+/** Answers for a moment from individual audits that the program itself has just fetched from a log, as `taactl cert get` and the console do. */
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { PresentOrFetched } from '../age/present.js';

@@ -1,6 +1,6 @@
 /**
  * The proof file: all the evidence that the time-stamps of one document need. It only wraps files of the other formats, and each of those is
- * verified as if it were given alone. It has no place for a genesis, because evidence must not choose whom its reader trusts.
+ * verified as if it were given alone. It has no place for a genesis, because evidence must not choose which TAA the user trusts.
  */
 
 import { fromHex, hexOf } from '#base/bytes.js';

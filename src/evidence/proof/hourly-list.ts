@@ -1,4 +1,4 @@
-/** An hourly list can hold a million hashes, of which a check needs a few. This file recognises such a list, and keeps those few records. */
+/** Recognises a list file with all token lists of one hour, and keeps only the records that a check needs. Such a file can hold a million hashes. */
 
 import { hexOf } from '#base/bytes.js';
 import { CborKeyPicker } from '#base/cbor/pick.js';

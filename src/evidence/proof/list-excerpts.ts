@@ -1,4 +1,4 @@
-/** Chooses what a proof file keeps of the list files. */
+/** Cuts list files down to the token lists that hold a given token, for saving in a proof file. */
 
 import { contentKey, remembering } from '#base/caches/remember.js';
 import { anchorsInNote } from '../log/anchor-lines.js';

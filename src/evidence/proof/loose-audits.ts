@@ -1,6 +1,6 @@
 /**
- * Brackets, supplements and receipts that lie in no proof file. A proof file says for which token each part is. A loose file does not, so
- * this module chooses the loose files for a moment.
+ * Chooses the *loose* files that are relevant to a moment: brackets, supplements and receipts that were given outside any proof file. A
+ * proof file says which token each of its parts is for, but a loose file does not.
  */
 
 import { max, min } from '#base/time/arithmetic.js';

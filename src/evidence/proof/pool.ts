@@ -1,10 +1,11 @@
 /**
- * The one place where files of evidence are merged, whatever their kind and whoever has sent them. The sources add up before a question is
- * judged, not afterwards: a doubt in one file counts against the audits in another, and a list in one lifts a theft that another reports.
+ * The *evidence pool*: the one place where files of evidence are merged, whatever their kind and whoever has sent them. The files are merged
+ * before a question is judged, not afterwards. So a doubt in one file counts against the audits in another file, and a token list in one
+ * file can clear a token although another file reports its key as stolen.
  *
- * Two kinds of evidence speak about a token. A *bracket* holds the audits around it. It is *settled* if it was fetched so late that no
- * stop or failure can be recorded any more. A coverage *statement* is made when its whole day is settled. It lists the periods that get a
- * yes, and gives no reason for the others. ./decision.ts asks both for their facts.
+ * Two kinds of evidence speak about a token. A *bracket* holds the audits around the token. A bracket is *settled* if it was fetched so late
+ * that no stop or failure can be recorded any more. A coverage *statement* is made when its whole day is settled. A statement lists the
+ * periods that get a Yes, and gives no reason for the other periods. ./decision.ts collects the facts of both kinds.
  *
  * Invariant: the answer does not depend on the order in which the files were added.
  */

@@ -1,4 +1,4 @@
-/** The verified doubts files in an evidence pool, by device. They count for every token, whichever file brought them. */
+/** Keeps the verified doubts files of an evidence pool (./pool.ts) by device. A doubt counts for every token, whichever file contained the doubt. */
 
 import { equalBytes } from '#base/bytes.js';
 import { isTheftOf, isWithdrawnSince, type Theft } from '../answer/theft.js';

@@ -1,6 +1,7 @@
 /**
  * Answers one question about a certificate, a token or a time from files of evidence, and says of each file whether it was used. Every file
- * goes into the pool of its TAA (./pool.ts), so its form does not matter: a bracket counts the same loose as in a proof file.
+ * goes into the pool of its TAA (./pool.ts), so its form does not matter: a bracket counts the same as a separate file and inside a proof
+ * file.
  */
 
 import { orNull } from '#base/cbor-reader.js';

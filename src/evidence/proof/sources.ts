@@ -1,7 +1,7 @@
 /**
  * Opens the files of an evidence pool (./pool.ts): sorts them by kind, and verifies what can be verified without a token. The result depends
- * on nothing but the bytes and the genesis, so pools of one genesis may share an opener. The proofs of one day have most parts in common,
- * and each such part is verified once.
+ * on nothing but the bytes and the genesis, so pools of one genesis may share the results. The proof files of one day have most parts in
+ * common, and each shared part is verified once.
  */
 
 import { exceedsBudget } from '#base/cbor/budget.js';

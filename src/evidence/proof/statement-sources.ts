@@ -1,4 +1,4 @@
-/** Lets each evidence file of a token's key state its facts about the token (./decision.ts). */
+/** Derives the facts that the coverage statements in each evidence file prove about a token, for ./decision.ts. */
 
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';

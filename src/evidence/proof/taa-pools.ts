@@ -1,6 +1,7 @@
 /**
- * An evidence pool for each TAA that a check trusts. A file belongs to the TAA whose nodes signed its checkpoint. The name in a checkpoint
- * decides nothing, because a successor may bear the same name. A proof file may hold parts of several TAAs, and each pool gets its own.
+ * Keeps one evidence pool (./pool.ts) for each TAA that a check trusts. A file belongs to the TAA whose nodes signed the file's checkpoint.
+ * The name in a checkpoint decides nothing, because a successor TAA may bear the same name. A proof file may hold parts of several TAAs, and
+ * each pool gets the parts of its own TAA.
  */
 
 import { hexOf } from '#base/bytes.js';

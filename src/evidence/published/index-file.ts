@@ -1,6 +1,6 @@
 /**
- * The index of a published folder, which tells a reader in which evidence files to look for a token. Nobody signs the index, so it is only
- * a hint: an answer rests on the files that the index names, and each of those is verified.
+ * The index of the folder that `taactl coverage publish` writes. The index tells a verifier in which evidence files to look for a token.
+ * Nobody signs the index, so it is only a hint: an answer rests on the files that the index names, and each of those files is verified.
  */
 
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** The names of the files in the folder that `taactl coverage publish` writes, and what a reader may ask a web server for. */
+/** The names of the files in the folder that `taactl coverage publish` writes, and the limits for downloading them from a web server. */
 
 import { MAX_EVIDENCE_BYTES } from '../coverage/file.js';
 import { isIdentityName } from '../identity.js';

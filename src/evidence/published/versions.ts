@@ -1,8 +1,9 @@
 /**
- * What a reader keeps when a web server gives it another version of an evidence file.
+ * Decides what a verifier keeps when a web server returns a different version of an evidence file than the verifier already holds.
  *
  * Invariant: a server cannot take a doubt back. The doubts are therefore kept apart from the evidence files that brought them, and count for
- * every token of their TAA, whatever the index says later. The choice of the evidence file can then only cost a Yes.
+ * every token of their TAA, whatever the folder's index says later. Keeping the wrong version of an evidence file can then lose a Yes, but
+ * never cause one.
  */
 
 import type { TaiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** Why an answer is what it is, as facts: a code of ./table.ts with its values. Rules make and compare reasons, and never sentences. */
+/** The type of an answer's *reason*: a code from ./table.ts with its values. The rules create and compare such reasons, and never handle sentences. */
 
 import { NS_PER_S } from '#base/time/types.js';
 import type { EvidenceFileRefusal } from '../coverage/file.js';

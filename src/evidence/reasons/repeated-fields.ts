@@ -1,4 +1,4 @@
-/** The fields of released results that only repeat a reason. Rules keep the reason alone, and these fields are derived from it. */
+/** Derives those fields of the library's public results that only repeat a reason of the answer. The rules themselves produce only the reasons. */
 
 import type { TaiNs } from '#base/time/types.js';
 import type { Contradiction } from '../doubts/histories.js';

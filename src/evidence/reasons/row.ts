@@ -1,4 +1,4 @@
-/** The kinds of row in ./table.ts. The type argument of each function gives the values of the reason. */
+/** The functions that declare the rows of ./table.ts, the table of reason codes. Each function's type argument lists the values that a reason carries. */
 
 /** What the reader should do about an answer. Only a final Yes has `none`. */
 export type NextStep =

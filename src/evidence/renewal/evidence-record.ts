@@ -1,9 +1,10 @@
 /**
- * Evidence records (RFC 4998): time-stamps over a group of data objects, each of which covers those before it. They keep evidence valid
- * after the certificates and algorithms that it was made with have aged.
+ * Evidence records (RFC 4998): time-stamps over a group of data objects, in which each time-stamp covers the earlier ones. Such a record
+ * keeps evidence valid after the original certificates have expired or the algorithms have become weak.
  *
  * A record is a sequence of chains, and a chain is a list of time-stamps with one hash algorithm. A *time-stamp renewal* appends to the last
- * chain, and needs only its tokens. A *hash-tree renewal* begins a new chain, which hashes the data objects and all earlier chains again.
+ * chain, and needs only that chain's tokens. A *hash-tree renewal* begins a new chain, which hashes the data objects and all earlier chains
+ * again.
  */
 
 import { concat, equalBytes } from '#base/bytes.js';

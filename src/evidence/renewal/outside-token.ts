@@ -1,4 +1,4 @@
-/** Verifies a time-stamp token of an outside service for an anchor or an archive, and says in words why one is refused. */
+/** Verifies a time-stamp token of an outside service, for an anchor or an archive. For a refused token, the result gives the reason in words. */
 
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import type { TokenHash } from '#base/crypto.js';

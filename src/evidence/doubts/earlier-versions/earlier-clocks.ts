@@ -1,8 +1,9 @@
 /**
- * Reads the history of ./clock-history.ts from the records before state machine version 10. Their `wrongTime` records do not always show
- * the error: one without an end has no upper bound, and neither has one that a removal cut. So the failed audits are read too.
+ * Reconstructs when the TSAs' clocks were wrong (./clock-history.ts) from the records before state machine version 10. The `wrongTime`
+ * records of those versions do not always show the size of the error: a record has no upper bound if its period has no end, or if the
+ * removal of a unit cut the period short. So the failed audits are read too.
  *
- * Invariant: a doubt that a removal cut is restored as far as version 10 would have taken it.
+ * Invariant: a doubt that the removal of a unit cut short is extended to the end that version 10 would have given it.
  *
  *   true time     ─ pass ── fail ── removed from A ── registered for B ───── raise to version 10
  *   version 9        [────────────────]

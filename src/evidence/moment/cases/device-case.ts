@@ -1,4 +1,4 @@
-/** The question about a moment for one device, with the device's verified evidence. The rules in ../rules judge such cases. */
+/** Defines a *case*: the question about a moment for one device, together with that device's verified evidence. The rules in ../rules judge cases. */
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TaiInterval } from '#base/time/types.js';

@@ -1,7 +1,7 @@
 /**
- * Chooses the devices whose evidence counts for a token. Whoever sends the files chooses their devices, so evidence counts only if it shows
- * that its device, or a partner, had the token's key at the token's time. For example, the lapse of a TSA that was switched off says nothing
- * about the token of another TSA, and neither do the doubts of the first TSA.
+ * Chooses the devices whose evidence counts for a token. Whoever sends the files can send those of any device, so evidence counts only if it
+ * shows that its device, or a member of that device's group, had the token's key at the token's time. For example, the expired lease of a
+ * TSA that was switched off says nothing about the token of another TSA, and neither do the doubts of the first TSA.
  *
  * A key belongs to one group at a time. So if several devices seem to have had the key, the newest record decides.
  *

@@ -1,4 +1,7 @@
-/** Sorts the given evidence files by device and verifies them. The result is the cases that the rules in ../rules judge. */
+/**
+ * Sorts the given evidence files by device and verifies them. The result is one *case* per device (./device-case.ts), which the rules in
+ * ../rules judge.
+ */
 
 import { equalBytes } from '#base/bytes.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';

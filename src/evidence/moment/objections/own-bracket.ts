@@ -1,10 +1,10 @@
 /**
- * Tells the bracket of the moment in question from brackets that were fetched for other moments. ./premature-no.ts needs that, because
- * only a moment's own bracket is sure to hold every release and pass up to that moment.
+ * Decides whether a bracket can be a moment's *own*: one that was fetched for that moment and not for another. ./premature-no.ts needs that,
+ * because only a moment's own bracket is sure to hold every release from a stop and every pass up to that moment.
  *
- * A bracket does not name its moment, so its contents must tell. The own bracket begins with the audit that was in force at the moment, and
- * skips the routine records between that audit and the moment. For example, a bracket that holds audits 5 and 6, both from before the
- * token, was fetched for a time between those two audits. That bracket would not hold audit 7, however new its checkpoint is.
+ * A bracket does not name its moment, so this must be inferred from the contents. The own bracket begins with the audit that was in force at
+ * the moment, and skips the routine records between that audit and the moment. For example, a bracket that holds audits 5 and 6, both from
+ * before the token, was fetched for a time between those two audits. That bracket would not hold audit 7, however new its checkpoint is.
  *
  *   the log                ── pass 5 ── pass 6 ── stop ── release ── pass 7 ── token ──▶
  *   of an earlier moment      pass 5    pass 6    stop    release

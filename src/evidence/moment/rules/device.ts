@@ -1,6 +1,6 @@
 /**
- * The rules that turn the evidence of one device into an answer. ./index.ts has their order, and ../device.ts gathers their facts. The
- * answers about an audit certificate and from a coverage statement use these rules too.
+ * The rules that turn the evidence of one device into an answer. ./index.ts has the order of the rules, and ../device.ts gathers the facts
+ * that they read. The answers about an audit certificate and from a coverage statement use these rules too.
  */
 
 import type { Answer, Missing, PartAnswer } from '../../answer/answer.js';

@@ -1,7 +1,7 @@
 /**
- * The rules that give one answer for the devices that share a time-stamping unit. Any member may have made the token, so a Yes needs all
- * members cleared (./member.ts), and a No needs all members ruled out. ./index.ts has the order of the rules, and ../group.ts gathers
- * their facts.
+ * The rules that give one answer for the devices that share a time-stamping unit. Any member may have made the token, so a Yes needs proof
+ * that no member made a bad token (./member.ts), and a No needs every member to be ruled out as the maker of a good token. ./index.ts has
+ * the order of the rules, and ../group.ts gathers the facts that they read.
  */
 
 import type { Missing } from '../../answer/answer.js';

@@ -2,7 +2,8 @@
  * All rules that decide the answer about a token, in the order in which they apply. In each list, the first rule that applies decides.
  * docs/reference/formats.md, "The answer", has the same lists under the same names.
  *
- * Unless an example says otherwise, its token is of 10:00:00, a lease lasts three minutes, and the evidence was fetched for that token.
+ * Unless an example says otherwise, the example's token is dated 10:00:00, a lease lasts three minutes, and the evidence was fetched for
+ * that token.
  */
 
 import * as device from './device.js';

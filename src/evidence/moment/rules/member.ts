@@ -1,6 +1,7 @@
 /**
- * The rules that decide the state of one member of a group. A member is *cleared* if it is `vouched` or `closed`: it then made no bad
- * token. ./index.ts has the order of the rules, and ../group.ts gathers their facts.
+ * The rules that decide the state of one member of a group. A member is *cleared* if audits vouch for it (`vouched`) or its interlock was
+ * closed (`closed`): the member then made no bad token. ./index.ts has the order of the rules, and ../group.ts gathers the facts that they
+ * read.
  */
 
 import type { Missing } from '../../answer/answer.js';
