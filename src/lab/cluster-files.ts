@@ -1,6 +1,6 @@
 /**
- * The files of a laboratory cluster: a throw-away CA, keys in the clear (mode 0600), a signed genesis, one
- * configuration a node. The laboratory, the cluster tests and the benchmarks start from these.
+ * Writes the files of a laboratory cluster: a throw-away CA, unencrypted keys (mode 0600), a signed genesis, and
+ * a configuration for each node. The laboratory, the cluster tests and the benchmarks start from these files.
  */
 
 import { createPrivateKey, randomBytes } from 'node:crypto';

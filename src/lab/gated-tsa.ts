@@ -1,6 +1,6 @@
 /**
- * The laboratory's honest TSA as a visitor reaches it: the small RFC 3161 server, behind the gate of a real agent. Both run in the
- * laboratory's process. The TSA takes its time from the agent, so it follows the cluster when the laboratory skips some days.
+ * Runs the laboratory's *honest* TSA, whose clock is right: a small RFC 3161 server behind the gate of a real agent. Server and agent run in
+ * the laboratory's process. The TSA takes its time from the agent, so the TSA follows the cluster when the laboratory skips some days.
  */
 
 import { createPrivateKey } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** A link between two nodes that can be cut. It proxies all their traffic: consensus over TCP and clock comparisons over UDP. */
+/** A proxy that lets the laboratory cut the link between two nodes. It carries all their traffic: consensus over TCP and clock comparisons over UDP. */
 
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';

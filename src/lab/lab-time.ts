@@ -1,7 +1,7 @@
 /**
- * The laboratory's true time, which its reference serves and its TSAs' clocks follow. It equals the host's time until a leap second is
- * requested. A leap second can only end a month, so the laboratory then skips forward and stays ahead. The offset and the leap-second list
- * are stored in its directory, because a node never serves a time earlier than one it has served.
+ * The laboratory's true time, which the laboratory's reference serves and the TSAs' clocks follow. This time equals the host's time until a
+ * leap second is requested. A leap second can only end a month, so the laboratory then skips forward and stays ahead. The offset and the
+ * leap-second list are stored in the laboratory's directory, because a node never serves a time earlier than one it has served.
  */
 
 import { existsSync, readFileSync } from 'node:fs';

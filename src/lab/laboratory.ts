@@ -1,7 +1,7 @@
 /**
- * `npm start`: three nodes on loopback, a laboratory reference clock, and two TSAs: one issues tokens behind an agent's gate, and
- * the other's clock is 700 ms wrong. The laboratory shows a newcomer what a cluster does for a TSA. Its evidence proves nothing outside
- * the laboratory, and says so.
+ * Assembles the laboratory that `npm start` runs: three nodes on loopback, a laboratory reference clock, and two TSAs: one issues tokens
+ * behind an agent's gate, and the other's clock is 700 ms wrong. The laboratory shows a newcomer what a cluster does for a TSA. Its evidence
+ * proves nothing outside the laboratory, and says so.
  */
 
 import { existsSync } from 'node:fs';

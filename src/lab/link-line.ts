@@ -1,4 +1,4 @@
-/** One direction of a simulated link (./link-proxy.ts), and the bytes that each connection has on their way through it. */
+/** Queues, delays and throttles the bytes that travel in one direction of a simulated network link (./link-proxy.ts). */
 
 import type { Socket } from 'node:net';
 

@@ -1,6 +1,6 @@
 /**
- * Ends the month of a running laboratory, by switching it off until its reports are due. No node is told anything: they
- * make and confirm the reports by their own schedule.
+ * Skips a running laboratory to the next month, by stopping it and restarting it at the date when the monthly reports are due. The nodes get
+ * no instruction: they make and confirm the reports by their own schedule.
  */
 
 import { recordAs } from '#state-machine/records/index.js';

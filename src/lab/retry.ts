@@ -1,4 +1,4 @@
-/** On a busy machine a call to a sound cluster may time out, or meet an election. The laboratory has no operator who would try again. */
+/** Repeats the laboratory's calls to its cluster. On a busy machine a call may time out or meet an election, and no operator is there to try again. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { RpcError } from '#platform/wire/rpc-error.js';

@@ -1,4 +1,4 @@
-/** One `taad` as a child process: started, watched until it is ready, stopped or killed. */
+/** Runs one `taad` as a child process: starts it, waits until it is ready, and stops or kills it. */
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** A thief stamps a backdated invoice with the honest TSA's key. Both invoices are judged as `taactl check` does, before and after the report. */
+/**
+ * The laboratory's scenario of a stolen TSA key, with which a thief stamps a backdated invoice. The forged invoice is judged as
+ * `taactl check` does, before and after the theft is reported, and is compared with a genuine invoice.
+ */
 
 import { join } from 'node:path';
 import { shellQuote } from '#base/safe-text.js';

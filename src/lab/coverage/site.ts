@@ -1,4 +1,4 @@
-/** The web server on which the laboratory serves its published folder and the sample document. `/` is the page of its honest TSA. */
+/** The laboratory's web server for its published evidence and the sample document. `/` is the verification page of the TSA whose clock is right. */
 
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';

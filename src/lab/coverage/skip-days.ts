@@ -1,4 +1,4 @@
-/** Switches the laboratory off until today's tokens can be covered. The nodes then derive the statements by their own schedule. */
+/** Stops the laboratory and restarts it at a later date, when today's coverage statements are due. The nodes then derive them by their own schedule. */
 
 import { recordsOfType } from '#operations/auditor/coverage/records.js';
 import type { Narration } from '#console/view/lab/api.js';

@@ -1,6 +1,7 @@
 /**
- * Takes a running laboratory through a leap second, as a TAA goes through one: a new leap-seconds.list is approved and installed, and the
- * reference announces the second and inserts it. No node is told anything else. Only the days until the end of the month are skipped.
+ * Takes a running laboratory through a leap second, with the same steps as a real TAA: a new leap-seconds.list is approved and installed,
+ * and the reference announces the second and inserts it. No node is told anything else. Only the days until the end of the month are
+ * skipped.
  */
 
 import { LogReader } from '#operations/cluster-client/log-reader.js';

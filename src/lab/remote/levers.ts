@@ -1,4 +1,4 @@
-/** Waits for a laboratory in another process, and pulls its levers through the same routes as its page in the console. */
+/** Waits for a laboratory in another process, and triggers its controls (*levers*), such as stopping a node, through the console's HTTP routes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { TOKEN_HEADER, type Failure, type FlatJson, type Route } from '#console/view/api.js';

@@ -1,4 +1,4 @@
-/** The key and certificate with which the laboratory's TSA signs, under a root of their own that nobody else trusts. */
+/** The key and certificate with which the laboratory's TSA signs tokens. A throw-away root, which nobody else trusts, issues the certificate. */
 
 import type { KeyObject } from 'node:crypto';
 import { oids } from '#base/oids.js';

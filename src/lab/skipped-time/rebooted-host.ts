@@ -1,4 +1,4 @@
-/** A laboratory cannot reboot its host, so it changes what a node's clock remembers of the host. */
+/** Simulates a reboot of a laboratory node's host, by editing the file in which the node's clock keeps its state across restarts. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

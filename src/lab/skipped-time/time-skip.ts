@@ -1,4 +1,4 @@
-/** The steps that the leap second and the end of a month have in common: both skip days of a running laboratory. */
+/** Helpers for the scenarios that skip a running laboratory forward by some days, such as the leap second and the end of a month. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { detailsOf } from '#operations/operator/submit-order.js';

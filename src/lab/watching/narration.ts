@@ -1,4 +1,7 @@
-/** Narrates the effect of a control. The functions are pure, and state nothing until it has been observed. */
+/**
+ * Words what happened after a visitor used a control of the laboratory, such as stopping a node. The functions are pure, and state only what
+ * was observed.
+ */
 
 import { controlSlots, type LabControl, type Narration } from '#console/view/lab/api.js';
 import { siteNameOf } from '#console/view/lab/messages.js';

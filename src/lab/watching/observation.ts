@@ -1,4 +1,4 @@
-/** An observation of the laboratory at one moment, from its nodes' answers and its TSAs' events. All narration is based on these. */
+/** A snapshot of the laboratory's nodes and TSAs, from the nodes' status and the TSAs' events. ./narration.ts describes such snapshots to the visitor. */
 
 import type { TaiNs } from '#base/time/types.js';
 
