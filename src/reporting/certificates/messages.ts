@@ -1,4 +1,4 @@
-/** The words of a printed audit certificate. The signed values and the sentences about doubts come from src/evidence, as in the verifiers. */
+/** The texts of a printed audit certificate. The signed values and the sentences about doubts come from src/evidence, so they match the verifiers. */
 
 import type { Bilingual } from '#base/language.js';
 

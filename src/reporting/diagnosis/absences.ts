@@ -1,4 +1,7 @@
-/** The ways in which a whole node is missing. No node reports these: they follow from what the operator and all peers hear of it. */
+/**
+ * The titles and remedies of the findings about a node that is down or cut off. No node reports these findings: they are inferred from
+ * whether the operator's program and the node's peers can reach the node.
+ */
 
 import type { Bilingual } from '#base/language.js';
 

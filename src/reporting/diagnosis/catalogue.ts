@@ -1,6 +1,7 @@
 /**
- * Every finding, declared once. The nodes, `taactl doctor`, `taactl status`, the console and the tables of docs/reference/findings.md all
- * read this catalogue, and test/quick/reporting/diagnosis holds the alerts and the codes that nodes log against it.
+ * The catalogue that declares every kind of finding once. The nodes, `taactl doctor`, `taactl status`, the console and the tables of
+ * docs/reference/findings.md all read this catalogue, and test/quick/reporting/diagnosis checks that the Prometheus alerts and the codes
+ * that nodes log agree with the catalogue.
  */
 
 import type { Bilingual, Language } from '#base/language.js';

@@ -1,4 +1,7 @@
-/** What is declared about each kind of finding. The files in ./areas hold the declarations, and ./catalogue.ts joins them. */
+/**
+ * The types and helpers that declare a kind of finding: its severity, lifetime and texts. ./areas holds the declarations, and ./catalogue.ts
+ * joins them.
+ */
 
 import type { Language } from '#base/language.js';
 import { HOUR_MS } from '#base/time/types.js';

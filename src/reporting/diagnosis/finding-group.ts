@@ -1,4 +1,4 @@
-/** The findings of one kind as one entry, which is how the console and the Japanese `taactl doctor` show them. */
+/** The type that groups all findings of one kind into one list item, as the console and the Japanese output of `taactl doctor` show them. */
 
 import type { Bilingual } from '#base/language.js';
 import type { Area, Severity } from './declaration.js';

@@ -1,4 +1,4 @@
-/** The sentence with which `taactl status`, `taactl doctor` and the console open. The browser loads this file too. */
+/** The one-sentence summary of the cluster's health at the top of `taactl status`, `taactl doctor` and the console. The browser loads this file too. */
 
 import type { Language } from '#base/language.js';
 

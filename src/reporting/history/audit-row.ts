@@ -1,6 +1,6 @@
 /**
- * Builds one row per audit from the records of the log. All answers, tables and reports about past audits use these rows. They are the same
- * whether a node, an auditor or a reader of a copied directory builds them.
+ * Builds one row per audit from the records of the log. All queries, tables and reports about past audits use these rows. The rows are the
+ * same whether they are built by a node, by an auditor or from a copied data directory.
  */
 
 import { durNs, taiNs, type DurNs, type TaiInterval, type TaiNs } from '#base/time/types.js';

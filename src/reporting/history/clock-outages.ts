@@ -1,12 +1,12 @@
 /**
- * Finds the outages of the clocks from the records of their states. While the leader's clock serves no time, every record bears the same
- * *standing* time, so a screen or a paper must show that time as "not before".
+ * Finds the outages of the nodes' clocks from the records of the clocks' states. While the leader's clock serves no time, cluster time is
+ * *frozen*, and every record bears the same time. So a screen or a report must show that time as "not before".
  *
  *   true time       ── 10:00:00 ── clocks disrupted ── stop ── release ── a clock is synchronised at 10:05:00 ──▶
  *   cluster time       10:00:00    10:00:00            10:00:00  10:00:00   10:05:00
  *
- * The log does not say which node led. So the time of any clock's failure counts as standing. If a follower's clock failed, only that one
- * record bears the time, and "not before" is still true of it.
+ * The log does not say which node led. So the time at which any clock failed is treated as frozen. If a follower's clock failed, only that
+ * one record bears the time, and "not before" is still true of that record.
  */
 
 import type { CborMap } from '#base/cbor.js';

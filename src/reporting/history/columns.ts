@@ -1,6 +1,6 @@
 /**
- * Tables of 64-bit integers as bytes that compress well: column after column, and within a column all lowest bytes first. Values that
- * hardly change leave long runs of equal bytes.
+ * Encodes tables of 64-bit integers as bytes that compress well: column after column, and within a column the lowest byte of every value
+ * first. Values that hardly change then leave long runs of equal bytes.
  */
 
 /** A column of signed 64-bit integers. */

@@ -1,6 +1,6 @@
 /**
  * Derives from the `noticesSent` records which notices have reached each subscriber's contacts. The replicated state cannot tell this,
- * because it settles a refused or expired notice in the same way as a delivered one.
+ * because it marks a refused or expired notice as done, just like a delivered one.
  */
 
 import { hexOf } from '#base/bytes.js';

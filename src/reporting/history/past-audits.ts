@@ -1,4 +1,4 @@
-/** Queries a device's audits over a list of segments that cover the log without a gap. */
+/** Queries a device's audits in the history index, whose segments (./segment.ts) cover the log without a gap. */
 
 import { instantOf, resultOf, type AuditFact, type AuditRow } from './audit-row.js';
 import { neverSpent, type Period, type Segment } from './segment.js';

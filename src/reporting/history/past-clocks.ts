@@ -1,4 +1,4 @@
-/** Queries the clock sums over a list of segments that cover the log without a gap. */
+/** Queries the aggregated comparisons of the nodes' clocks (./clock-sums.ts) in the history index, whose segments cover the log without a gap. */
 
 import { ClockSums, type ClockSum } from './clock-sums.js';
 import { segmentsIn, type Segments } from './segment-group.js';

@@ -1,4 +1,4 @@
-/** Finds records by their subject, over a list of segments that cover the log without a gap. */
+/** Finds records by fields such as type, node or device (./subject.ts) in the history index, whose segments cover the log without a gap. */
 
 import { neverSpent, type Period } from './segment.js';
 import { overlaps } from './period.js';

@@ -1,4 +1,4 @@
-/** Periods of TAI nanoseconds, by which the index is searched. */
+/** Periods of time in TAI nanoseconds, by which a node's history index is searched. */
 
 /** Both ends are inclusive. */
 export interface Period {

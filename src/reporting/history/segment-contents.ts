@@ -1,4 +1,4 @@
-/** The first part of a stored segment: its position in the log, and the values that its other parts refer to. */
+/** Encodes the header of a stored segment of the history index: the segment's position in the log, and the values that its other parts refer to. */
 
 import { encode } from '#base/cbor.js';
 import { asText, decodeMap, type CborReader } from '#base/cbor-reader.js';

@@ -1,4 +1,4 @@
-/** Summaries of many stored segments, so that a query passes over years in a few steps. They exist only in memory. */
+/** In-memory summaries of many segments of the history index, with which a query skips years of the log in a few steps. */
 
 import { extendPeriod, type Period } from './period.js';
 import type { Segment } from './segment.js';

@@ -1,4 +1,4 @@
-/** A log segment whose parts are stored in a file. Only the parts that a query needs are read. */
+/** Reads a segment of the history index (./segment.ts) from a file. Only the parts that a query needs are read. */
 
 import { auditTypes, type AuditFact } from './audit-row.js';
 import { decodeAudits } from './audit-table.js';

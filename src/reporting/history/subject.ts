@@ -1,4 +1,4 @@
-/** The fields by which records can be searched. */
+/** Defines a record's *subject*: the fields, such as type, node and device, by which the history index finds records. */
 
 import type { CborMap } from '#base/cbor.js';
 

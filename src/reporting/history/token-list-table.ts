@@ -1,6 +1,6 @@
 /**
- * Finds a device's token lists by the times of their tokens. A list may be recorded days after them, so its position in the log
- * would not do.
+ * The table in the history index that finds a device's token lists by the times of their tokens. A list may be recorded days after its
+ * tokens were issued, so the list's position in the log does not show those times.
  */
 
 import { recordOf } from '#evidence/log/audit-records.js';

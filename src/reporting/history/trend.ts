@@ -1,4 +1,4 @@
-/** Aggregates a device's audits or a node's comparisons into time steps. A year becomes a few hundred numbers that keep every extreme. */
+/** Aggregates a device's audits or a node's clock comparisons into time steps. A year becomes a few hundred numbers that keep every extreme. */
 
 import { max, min } from '#base/time/arithmetic.js';
 import { instantOf, resultOf, type AuditRow } from './audit-row.js';

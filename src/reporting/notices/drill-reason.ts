@@ -1,6 +1,7 @@
 /**
- * Notices recognise a drill by the reason of its orders alone, because the proof that reports use needs the whole history, and can be
- * withdrawn after a notice has gone. taactl and the console therefore refuse that reason wherever a person types one.
+ * Recognises the fixed reason text that marks the orders of a drill. A notice calls a stop a drill by that text alone. Monthly reports use a
+ * stronger proof, but that proof needs the whole history, and can be withdrawn after a notice was sent. So `taactl` and the console refuse
+ * the text wherever a person types a reason.
  */
 
 import { DRILL_REASON } from '#state-machine/register/stop-drill.js';

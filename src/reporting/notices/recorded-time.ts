@@ -1,4 +1,7 @@
-/** Says in one line that the cluster time of a notice is only a lower bound, and finds that out from the records around the notice. */
+/**
+ * Finds out from the neighbouring records whether cluster time may have been frozen when a notice was recorded. If so, a line is added to
+ * the notice to say that the stated time is only a lower bound.
+ */
 
 import type { CborMap } from '#base/cbor.js';
 import type { Language } from '#base/language.js';

@@ -1,4 +1,4 @@
-/** The built-in English templates, which operators can replace. ./template.ts describes the syntax. */
+/** The built-in English templates of notices, which operators can replace. ./template.ts describes the syntax. */
 
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 

@@ -1,4 +1,4 @@
-/** The built-in Japanese templates, which operators can replace. ./template.ts describes the syntax. */
+/** The built-in Japanese templates of notices, which operators can replace. ./template.ts describes the syntax. */
 
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 

@@ -1,4 +1,4 @@
-/** The Japanese counterpart of ./draft-en.ts, with the same articles and paragraphs. */
+/** The Japanese draft of a TAA policy, with the same articles and paragraphs as ./draft-en.ts. */
 
 export const japaneseDraft = `# 【記入: サービスの名称】 運用規程
 

@@ -1,6 +1,6 @@
 /**
- * Renders the Markdown within a section of the TAA policy, with all text escaped. Unlike CommonMark, it knows the clause numbers of Japanese
- * rules, such as （１） and ①, and keeps numbers as they are written, because contracts cite them.
+ * Renders the Markdown within a section of the TAA policy, with all text escaped. Unlike CommonMark, this renderer knows the clause numbers
+ * of Japanese rules, such as （１） and ①, and keeps numbers as they are written, because contracts cite them.
  */
 
 import { escapeHtml } from '#base/safe-text.js';

@@ -1,4 +1,4 @@
-/** The records of the log in the words of a reader of the TAA policy, with the years for which each kind is kept. */
+/** Builds the TAA policy's table of retention periods: each kind of record in lay words, with the years for which that kind is kept. */
 
 import type { Language } from '#base/language.js';
 import { recordTypes, retentionClasses, type RecordType } from '#state-machine/records.js';

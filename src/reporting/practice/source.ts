@@ -1,7 +1,7 @@
 /**
- * Parses and checks the source of a TAA policy, one text per language: a title (`# …`), then sections (`## …`) in Markdown
- * (./markdown.ts). A section whose heading begins with the number of an item, such as D1.4, is that item. `{name}` stands for a value (./terms.ts), and
- * a doubled brace for the brace itself.
+ * Parses and checks the source of a TAA policy, one text per language: a title (`# …`), then sections (`## …`) in Markdown (./markdown.ts).
+ * A section whose heading begins with the number of an item of the accreditation criteria, such as D1.4, covers that item. `{name}` stands
+ * for a value (./terms.ts), and a doubled brace for the brace itself.
  */
 
 import { items } from './items.js';

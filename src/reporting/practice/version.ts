@@ -1,7 +1,7 @@
 /**
- * A published version of the TAA policy, stored as a document of the register. The register entry names the newest version first, then its
- * page; each version names the one before. A version holds both the source and the filled text, so that no later program can change what it
- * says.
+ * A published version of the TAA policy, stored as a document of the register. The register entry lists the newest version first, then that
+ * version's HTML page; each version names the previous version. A version holds both the source and the text with the variables filled in,
+ * so that no later program can change the wording.
  */
 
 import { languages } from '#state-machine/subscribers/details.js';

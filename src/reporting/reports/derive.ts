@@ -1,4 +1,4 @@
-/** Derives reports from any log: a node's own, a copied directory, or one read over a connection. */
+/** Derives monthly reports from any log: a node's own log, a copied data directory, or a log that is read over a connection. */
 
 import type { CborMap } from '#base/cbor.js';
 import { equalBytes } from '#base/bytes.js';

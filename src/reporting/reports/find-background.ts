@@ -1,6 +1,6 @@
 /**
- * Completes the background of a report (./core/background.ts) with the first audit of each TSA, and its first pass after each suspension
- * of a key. A log has too many audits to read them all for that, so nodes and `taactl` search for these, each in their own way.
+ * Adds two facts to the background of a monthly report (./core/background.ts): each TSA's first audit, and the TSA's first pass after each
+ * suspension of a key. A log has too many audits to read them all, so the caller, a node or `taactl`, supplies its own search for audits.
  */
 
 import { recordOf } from '#evidence/log/audit-records.js';

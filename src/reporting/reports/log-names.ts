@@ -1,4 +1,7 @@
-/** Looks up the names and the background with which a report is rendered. The names are stored beside the log and may have been erased. */
+/**
+ * Looks up the names, and the further facts from the log (./core/background.ts), with which a monthly report is rendered. The names are
+ * detached bodies, and may have been erased.
+ */
 
 import { decodeOrderStatement } from '#state-machine/orders/index.js';
 import { decodeDetails } from '#state-machine/subscribers/details.js';

@@ -1,4 +1,7 @@
-/** Finds the outages of the TAA in a log. Only the dates of single leaves are read, so every kind of `ReportLog` gives the same result. */
+/**
+ * Finds the periods in which the whole cluster recorded nothing. Only the times of single records are read, so every kind of `ReportLog`
+ * gives the same result.
+ */
 
 import { setImmediate as pause } from 'node:timers/promises';
 import type { Concern } from '../history/concerns/concern.js';

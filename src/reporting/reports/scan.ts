@@ -1,4 +1,4 @@
-/** Finds what a report needs by reading a log from leaf to leaf, as in a copied data directory. A node has an index, and uses ./indexed.ts. */
+/** Finds the records for a monthly report by scanning a log that has no index, such as a copied data directory. A node uses ./indexed.ts instead. */
 
 import { setImmediate as pause } from 'node:timers/promises';
 import { CborKeyPicker } from '#base/cbor/pick.js';

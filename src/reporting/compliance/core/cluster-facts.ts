@@ -1,6 +1,7 @@
 /**
- * The replicated state that the compliance table needs. It is limited to what a node serves over gRPC, so that a copied data directory and
- * a running cluster give the same table, except that only a running cluster knows its broken links.
+ * The part of the replicated state that the compliance table needs. This part is limited to what a node serves over gRPC, so that a copied
+ * data directory and a running cluster give the same table. The one exception is broken links between nodes, which only a running cluster
+ * knows.
  */
 
 import { conditionFactsOf, type ConditionFacts } from '#state-machine/audits/device-condition.js';

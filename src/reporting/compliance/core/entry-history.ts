@@ -1,6 +1,6 @@
 /**
- * Reconstructs the history of each register entry from the log. The state holds only an entry's current content; its signers, filing dates
- * and drill outcomes are in the records.
+ * Reconstructs the history of each register entry from the log. The replicated state holds only an entry's current content; the entry's
+ * signers, filing dates and drill outcomes are in the records.
  */
 
 import { hexOf } from '#base/bytes.js';

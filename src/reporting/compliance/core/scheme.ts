@@ -1,4 +1,4 @@
-/** Accreditation criteria as data. Each scheme is one file in ./schemes. */
+/** The types that describe a *scheme*: a set of accreditation criteria, written as data. Each scheme is one file in ./schemes. */
 
 import type { EntryKind } from '#state-machine/register/kinds.js';
 import type { CheckName } from './checks/index.js';

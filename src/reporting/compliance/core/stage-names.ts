@@ -1,4 +1,4 @@
-/** The stages of register entries in the reader's language. In English, a stage is called by its name in commands. */
+/** The English and Japanese names of the stages that a register entry goes through. The English names are the words that commands use. */
 
 import type { Language } from '#base/language.js';
 

@@ -1,4 +1,4 @@
-/** Evaluates a scheme into the compliance table (row × site), as a pure function of the replicated state and the log. */
+/** Builds the compliance table, with a verdict for each accreditation criterion and site, as a pure function of the replicated state and the log. */
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { kindsByDocument } from '#state-machine/register/implausible-files.js';

@@ -1,4 +1,4 @@
-/** The clocks of the nodes, and their time sources. */
+/** Declares the findings about the nodes' clocks and their time sources. */
 
 import {
   alarm,

@@ -1,4 +1,4 @@
-/** The members, the links between them, and their programs. */
+/** Declares the findings about the cluster's members, the links between members, and the software that they run. */
 
 import {
   alarm,

@@ -1,4 +1,4 @@
-/** The keys with which nodes and people sign, and whatever ends or fills up. */
+/** Declares the findings about the signing keys of nodes and people, about things that expire, and about caps that fill up. */
 
 import { check, inArea, note, problem, setUp, status, type Texts } from '../declaration.js';
 

@@ -1,4 +1,4 @@
-/** The work beside the audits: notices, NTP, the index, reports, the register, doubts and audits by token. */
+/** Declares the findings about a node's further services: notices, NTP, the history index, reports, the register, doubts and audits by token. */
 
 import {
   alarm,

@@ -1,4 +1,4 @@
-/** The disks of the nodes, and their backups. */
+/** Declares the findings about the nodes' disks and backups. */
 
 import {
   check,

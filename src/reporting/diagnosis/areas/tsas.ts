@@ -1,4 +1,4 @@
-/** Whether the TSAs are served. */
+/** Declares the findings about whether the cluster serves its TSAs. */
 
 import { check, inArea, kept, note, notChecked, problem, status } from '../declaration.js';
 

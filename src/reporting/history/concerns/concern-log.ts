@@ -1,4 +1,7 @@
-/** Reads from the log what concerns each subscriber. The monthly report and the subscriber's console both show this list. */
+/**
+ * Reads each subscriber's *concerns* from the log: events such as stops, stolen keys and incidents. The monthly report and the subscriber's
+ * console show them.
+ */
 
 import { concernKinds, concernsOfRecord, type ConcernKind } from '#state-machine/concerns/table.js';
 import type { RecordType } from '#state-machine/records.js';

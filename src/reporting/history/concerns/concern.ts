@@ -1,4 +1,7 @@
-/** A restriction, compromise or incident as the log shows it. The kinds are listed in src/state-machine/concerns/table.ts. */
+/**
+ * Defines a *concern*: an event that affects a subscriber, such as a stop, a stolen key or an incident. src/state-machine/concerns/table.ts
+ * lists the kinds.
+ */
 
 import type { ConcernKind } from '#state-machine/concerns/table.js';
 import type { RecordType } from '#state-machine/records.js';

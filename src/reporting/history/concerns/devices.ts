@@ -1,4 +1,4 @@
-/** Restrictions of single devices: stop orders, holds after a recovery, and suspended keys. */
+/** Reads the concerns (./concern.ts) that restrict a single device from the log: stop orders, holds after a recovery, and suspended keys. */
 
 import { hexOf } from '#base/bytes.js';
 import type { CborMap } from '#base/cbor.js';

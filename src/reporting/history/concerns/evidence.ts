@@ -1,4 +1,4 @@
-/** Concerns that make evidence unreliable: stolen keys, and the doubts that src/evidence/doubts derives from them and from other causes. */
+/** Reads the concerns (./concern.ts) that make evidence unreliable from the log: stolen keys, and the doubts that src/evidence/doubts derives. */
 
 import { hexOf } from '#base/bytes.js';
 import { taiNs } from '#base/time/types.js';

@@ -1,4 +1,7 @@
-/** The incidents of the register. Their texts and the reason for closing them are for the staff, and are not read here. */
+/**
+ * Reads the register's incidents from the log as concerns (./concern.ts) for subscribers. An incident's texts and the reason for closing it
+ * are only for the TAA's staff, and are not read here.
+ */
 
 import { EVERYBODY } from '#state-machine/register/entry.js';
 import { taiNs } from '#base/time/types.js';

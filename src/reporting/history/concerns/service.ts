@@ -1,4 +1,4 @@
-/** Concerns about the service as a whole: interruptions, termination, and the loss of records. */
+/** Reads the events that affect the whole service from the log, as concerns (./concern.ts): interruptions, termination, and the loss of records. */
 
 import { taiNs } from '#base/time/types.js';
 import {

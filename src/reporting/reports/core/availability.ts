@@ -1,7 +1,7 @@
 /**
  * Finds the periods of a month in which one device was not served, and their causes. A device is served while it has a lease. A device whose
- * policy gives no lease is served until an audit is due, and beyond that if it passes again in time for the two audits to vouch for the
- * time between them.
+ * policy gives no lease is served from a passed audit until the next audit is due. If the next pass comes soon enough for the two passes to
+ * vouch for the time between them, all of that time counts as served.
  */
 
 import { min } from '#base/time/arithmetic.js';

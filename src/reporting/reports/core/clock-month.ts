@@ -1,4 +1,4 @@
-/** TAA − UTC(NICT) of each node during a month, as it was measured against its references. */
+/** Summarises for a monthly report how far each node's clock was from UTC(NICT), as measured against the node's references. */
 
 import { mergeClockSums, type ClockSum } from '../../history/clock-sums.js';
 import { durNs, NS_PER_S } from '#base/time/types.js';

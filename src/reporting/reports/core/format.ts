@@ -1,7 +1,7 @@
 /**
  * The binary format of a subscriber's monthly report, which is derived from the log up to a given leaf. These bytes are the report; pages
- * and tables are rendered from them and cite their hash (docs/reference/formats.md). They hold opaque ids instead of names, so they can be kept
- * unchanged when a name is erased.
+ * and tables are rendered from them and cite their hash (docs/reference/formats.md). The bytes hold opaque ids instead of names, so a report
+ * can be kept unchanged when a name is erased.
  *
  * The declarations below define the types, the decoder and the encoder.
  */

@@ -1,4 +1,4 @@
-/** Which of a subscriber's concerns belong to one month, and what the report says of them. */
+/** Selects the events that concerned a subscriber in one month, such as stops and incidents, and converts them for the monthly report. */
 
 import type { Concern } from '../../history/concerns/concern.js';
 import type { ReportedConcern, Span } from './format.js';

@@ -1,4 +1,4 @@
-/** Joins the records about outages of the reference into one entry for each outage of each clock. */
+/** Joins the records about outages of the reference into one item of a monthly report for each outage of each clock. */
 
 import { max } from '#base/time/arithmetic.js';
 import { strictFieldsOf } from '#state-machine/records/index.js';

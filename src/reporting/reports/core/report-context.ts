@@ -1,6 +1,7 @@
 /**
- * Collects what a report needs besides its month's clocks and audits: policies, devices, sites, concerns, later corrections, notes and
- * earlier reports. They are read from the start of the log, but are few, so this is fast with an index by type.
+ * Collects what a monthly report needs besides the month's clocks and audits: policies, devices, sites, events such as stops and incidents,
+ * later corrections, notes and earlier reports. These records are read from the start of the log. They are few, so an index by record type
+ * makes that fast.
  */
 
 import type { CborMap } from '#base/cbor.js';

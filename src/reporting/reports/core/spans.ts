@@ -1,4 +1,4 @@
-/** Sets of instants: spans in ascending order that neither overlap nor touch. */
+/** Set operations on periods of time. A set is a list of spans in ascending order that neither overlap nor touch. */
 
 import { max, min } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';

@@ -1,6 +1,7 @@
 /**
- * Finds the records of stops that were drills, for the background of a report (./background.ts) and for the dossier. Anybody who may stop a
- * TSA can sign an order with the drill's reason, so a stop counts as a drill only if the register announced it. In doubt, it is a real stop.
+ * Finds the records of stops that were drills, for monthly reports (./background.ts) and for the accreditation dossier. Anybody who may stop
+ * a TSA can sign an order with the drill's reason, so a stop counts as a drill only if the register announced the drill. Any other stop
+ * counts as real.
  */
 
 import type { CborMap } from '#base/cbor.js';

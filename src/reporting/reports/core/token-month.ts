@@ -1,4 +1,4 @@
-/** Counts the tokens that each device put on record in one month. A hash that was listed again, as after a crash, counts again. */
+/** Counts the tokens that each device recorded in one month. A token whose hash was recorded twice, for example after a crash, counts twice. */
 
 import { fieldsOf } from '#state-machine/records/index.js';
 import { CborKeyPicker } from '#base/cbor/pick.js';

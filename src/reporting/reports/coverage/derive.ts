@@ -1,6 +1,6 @@
 /**
- * Derives the coverage statements of one day in one pass, from the day before it to the records that settle it. The result does not depend on
- * how far the log has grown since, so nodes and auditors get the same bytes at any time.
+ * Derives the coverage statements of one day in one pass over the log, from the previous day up to the records of the day's settlement. The
+ * result does not depend on how far the log has grown since, so nodes and auditors get the same bytes at any time.
  */
 
 import { commonOf } from '#state-machine/records/index.js';

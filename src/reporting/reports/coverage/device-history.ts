@@ -1,6 +1,6 @@
 /**
- * Collects the records of one device around one day, and gives the part of them that a bracket of a moment would hold. Leaving out distant
- * records is safe, because the verifier's rules give no yes to evidence from which something that matters is missing.
+ * Collects the records of one device around one day, and selects for a given moment the records that a bracket would hold. Leaving out
+ * distant records is safe, because the verifier gives no Yes if the evidence lacks a record that matters.
  */
 
 import { commonOf, fieldsOf } from '#state-machine/records/index.js';

@@ -1,6 +1,7 @@
 /**
- * Finds the periods in which a token gets a final yes, by asking the verifier. The day is cut into slices at each instant where an answer
- * can change. A yes for two neighbouring slices is not yet a yes for a moment that spans both, so those moments are asked about too.
+ * Finds the periods of a day in which a token gets a final Yes, by running the verifier. The day is cut into slices at each instant where an
+ * answer can change. A Yes for each of two neighbouring slices does not imply a Yes for a moment that spans both, so such moments are
+ * verified too.
  */
 
 import { max } from '#base/time/arithmetic.js';

@@ -1,4 +1,7 @@
-/** The line "Time anomalies". One fault may show in audits, in a doubt and in withheld tokens, so the findings are listed and not added up. */
+/**
+ * Words the line "Time anomalies" of a monthly report. One fault may show in audits, in a doubt and in withheld tokens, so the line lists
+ * these counts separately and gives no total.
+ */
 
 import type { DeviceReport } from '../core/format.js';
 import { countText } from './figures.js';

@@ -1,4 +1,4 @@
-/** When the subscriber's TSAs were not served, and why. */
+/** Builds the section of a monthly report that shows when the subscriber's TSAs were not served, and why. */
 
 import type { DeviceReport } from '../core/format.js';
 import { addSpan, longestSpans, subtractSpans } from '../core/spans.js';

@@ -1,6 +1,6 @@
 /**
- * Builds a report's table of restrictions, stolen keys and incidents, and its tables of drills and retired TSAs. A new kind of concern appears in the
- * first table without a change here.
+ * Builds a monthly report's table of events (*concerns*) such as stops, stolen keys and incidents, and the tables of drills and retired
+ * TSAs. A new kind of concern appears in the first table without a change here.
  */
 
 import { concernKinds } from '#state-machine/concerns/table.js';

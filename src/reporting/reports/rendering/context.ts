@@ -1,6 +1,6 @@
 /**
- * Prepares what every part of a report's pages is written from: the report, the names, the words of the language, and what the log adds to
- * the report's bytes. The CSV file does not use this, and shows the bytes as they are.
+ * Prepares the input for rendering a monthly report's pages: the report, the names, the texts of the chosen language, and further facts from
+ * the log. The CSV file does not use this input, and shows the report's data unchanged.
  */
 
 import type { Language } from '#base/language.js';

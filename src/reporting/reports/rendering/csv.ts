@@ -1,4 +1,4 @@
-/** Renders a report as one CSV table. Each row is self-contained: its subject, period, counts, differences and the report's hash. */
+/** Renders a monthly report as one CSV table. Each row is self-contained, with its subject, period, counts, clock offsets and the report's hash. */
 
 import { hexOf } from '#base/bytes.js';
 import { csvOf as csvText } from '#base/csv.js';

@@ -1,4 +1,4 @@
-/** The report section of a single TSA: a plot of its month, and its failures, gaps and stops. */
+/** Builds the section of a monthly report about one TSA: a plot of the month, and the TSA's failed audits, gaps between audits and stops. */
 
 import { kindTitle } from '#state-machine/concerns/titles.js';
 import { HOLD_REASON } from '#state-machine/recovery/hold.js';

@@ -1,4 +1,4 @@
-/** Plots as lists of shapes, so that HTML and PDF draw the same. Units are points (1/72 inch); y grows downwards. */
+/** Describes the plots of a report as lists of shapes, so that HTML and PDF draw the same picture. Units are points (1/72 inch); y grows downwards. */
 
 export interface ShapeStyle {
   readonly stroke?: string;

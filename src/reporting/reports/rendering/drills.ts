@@ -1,6 +1,6 @@
 /**
- * Tells the stops of a drill from real ones on the pages of a report. The report's bytes list both alike, and its background names the
- * records of drills (../core/stop-drills.ts).
+ * Distinguishes the stops of a drill from real stops on the pages of a monthly report. The report's data lists both kinds alike, so the
+ * records of drills are looked up in the log (../core/stop-drills.ts).
  */
 
 import type { DeviceReport, ReportedConcern, Span, UnservedCause } from '../core/format.js';

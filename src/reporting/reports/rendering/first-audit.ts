@@ -1,9 +1,9 @@
 /**
  * Keeps the time before a TSA's first audit from counting against the TSA on the pages of a report.
  *
- * The report's bytes give that time the cause `notStarted` only if the TSA was registered or first audited around that month. For a spare
- * that was registered in October and never started, November's bytes say `noAudit`, as for a TSA that broke down. The background of the
- * report (../core/background.ts) tells the two apart.
+ * The report's data gives that time the cause `notStarted` only if the TSA was registered or first audited around that month. For a spare
+ * TSA that was registered in October and never started, November's report says `noAudit`, as for a TSA that broke down. Further facts from
+ * the log (../core/background.ts) distinguish the two cases.
  */
 
 import { durNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The one font of the PDF, and the characters that it lacks. */
+/** Locates the only font of the PDF reports, and finds the characters of a text for which that font has no glyph. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

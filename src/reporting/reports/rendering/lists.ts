@@ -1,4 +1,4 @@
-/** Tables of periods, which are cut off at a length that people still read. */
+/** Builds a monthly report's tables of periods, such as stops. A long table is cut off after `MAX_ROWS` rows, to stay readable. */
 
 import { countText } from './figures.js';
 import type { Block, ReportColumn } from './page.js';

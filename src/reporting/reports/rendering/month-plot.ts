@@ -1,4 +1,7 @@
-/** Plots a difference for each day of a month: its range as a bar, its mean as a dot, plus times without service, gaps, stops and failures. */
+/**
+ * Plots a clock's offset for each day of a month: the range as a bar and the mean as a dot. The plot also marks times without service, gaps
+ * between audits, stops and failed audits.
+ */
 
 import type { Extent, Span } from '../core/format.js';
 import { colours } from './colours.js';

@@ -1,4 +1,4 @@
-/** What a rendering may show beside the report: names and texts that are kept apart from it, and can be erased. */
+/** The names and notes that the pages of a monthly report show. They are stored apart from the report, so that they can be erased. */
 
 import { hexOf } from '#base/bytes.js';
 import { safeLines, safeText } from '#base/safe-text.js';

@@ -1,4 +1,4 @@
-/** When a clock of the TAA had to do without its reference, and how right it turned out to be. */
+/** Builds a monthly report's table of outages of the reference, with each clock's error bound, and its measured offset when the reference returned. */
 
 import type { ReportedOutage } from '../core/format.js';
 import { msText, plusMinus } from './figures.js';

@@ -1,4 +1,4 @@
-/** Lays out a report as blocks, from its content and the separately stored names. */
+/** Lays out a monthly report as blocks (./page.ts), from the report's content and the separately stored names. */
 
 import { hexOf } from '#base/bytes.js';
 import { safeText, shellQuote } from '#base/safe-text.js';

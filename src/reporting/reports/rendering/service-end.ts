@@ -1,6 +1,7 @@
 /**
- * The part of a month in which a TSA was owed the service. The report's bytes, which nodes compare, count a retirement and all time after a
- * termination as unserved. The pages leave that time out, or one retired TSA would lower its subscriber's availability for ever.
+ * Finds the part of a month in which a TSA was entitled to the service. The report's data, on which the nodes must agree, counts a TSA's
+ * retirement and all time after a termination as unserved. The pages leave that time out, because otherwise one retired TSA would lower its
+ * subscriber's availability for ever.
  */
 
 import { taaOids } from '#base/oids.js';

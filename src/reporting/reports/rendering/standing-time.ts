@@ -1,6 +1,7 @@
 /**
- * Keeps the pages of a report from stating a standing cluster time as a fact, and from blaming others for an outage of the TAA's clocks. The
- * report's bytes have the times as they were recorded, and its background names the outages of the clocks (../../history/clock-outages.ts).
+ * Keeps the pages of a monthly report from stating a frozen cluster time as exact, and from blaming a TSA or an order for an outage of the
+ * TAA's clocks. The report's data has the times as they were recorded, so the outages of the clocks are looked up in the log
+ * (../../history/clock-outages.ts).
  */
 
 import type { TaiNs } from '#base/time/types.js';

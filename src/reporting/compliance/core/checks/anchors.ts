@@ -1,4 +1,7 @@
-/** The compliance check of the outside time-stamps on checkpoints. It has no roots, so it shows only what the cluster has accepted. */
+/**
+ * The compliance check of anchors, the outside time-stamps on checkpoints. The check has no root certificates with which to verify an
+ * anchor, so it shows only which anchors the cluster has accepted.
+ */
 
 import { isAnchorDatedAhead } from '#state-machine/anchors.js';
 import { DAY_S, NS_PER_S } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * Checks that each TSA takes its time from the TAA. A measurement does not show that, because a TSA passes its audits with any accurate
- * time source. The log may lack the evidence although the TSA follows the TAA, so this check is never red.
+ * Checks that each TSA takes its time from the TAA. A measurement does not show that, because a TSA passes its audits with any accurate time
+ * source. The log may lack the evidence although the TSA follows the TAA, so this check never reports a failure (red).
  */
 
 import { DAY_S } from '#base/time/types.js';

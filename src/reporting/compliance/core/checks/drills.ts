@@ -1,4 +1,4 @@
-/** Compliance checks on drills. Only runs of `taactl drill` count, and the newest outcome decides, even if its entry changed later. */
+/** Compliance checks on drills. Only runs of `taactl drill` count, and the newest outcome decides, even if its register entry was edited later. */
 
 import { hexOf } from '#base/bytes.js';
 import { DRILL_DAYS, drillDaysOf, PASSED, type DrillKind } from '#state-machine/register/drills.js';

@@ -1,4 +1,4 @@
-/** Compliance checks that read the list of what ends or fills up. */
+/** Compliance checks on the list of `taactl expiry`: keys, certificates and leap-second lists that expire, and caps that fill up. */
 
 import type { Expiry, ExpiryKind } from '#state-machine/expiry/expiry.js';
 import { warningsOf } from '#state-machine/expiry/texts.js';

@@ -1,4 +1,4 @@
-/** Compliance checks that every adverse event was followed up by its own incident, and that people closed it. */
+/** Compliance checks that every adverse event, such as a stolen key, has an incident of its own in the register, and that people closed that incident. */
 
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';

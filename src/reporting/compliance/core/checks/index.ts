@@ -1,4 +1,4 @@
-/** The checks that a scheme can name. None of them is satisfied by a document. */
+/** The compliance checks that a *scheme* (a set of accreditation criteria) can name. Registering a document is never enough to pass such a check. */
 
 import { amber, type Check } from '../finding.js';
 import * as clocks from './clocks.js';

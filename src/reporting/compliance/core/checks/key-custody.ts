@@ -1,6 +1,6 @@
 /**
- * Shows for each key in use where it lives, by the nodes' daily reports, and who made it, by the signed minutes of ceremonies. Where the two
- * differ, the worse one counts.
+ * The compliance check of key custody. For each key in use, the nodes' daily reports show where the key is stored, and the signed minutes of
+ * key ceremonies show who generated it. Where the reports and the minutes disagree, the worse result counts.
  */
 
 import type { KeyInUse } from '#state-machine/members/node-report.js';

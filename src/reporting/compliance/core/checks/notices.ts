@@ -1,6 +1,6 @@
 /**
- * Checks that notices reached the subscribers. Only delivery records prove that: the replicated state also settles a notice that was
- * refused, expired, or predates the subscriber's first contact.
+ * Checks that notices reached the subscribers. Only delivery records prove that: the replicated state also marks a notice as done if it was
+ * refused, has expired, or predates the subscriber's first contact.
  */
 
 import { shellQuote } from '#base/safe-text.js';

@@ -1,4 +1,4 @@
-/** The dossier's part on the system: the diagram, and each node's time sources and listeners by its daily report. */
+/** Renders the system's configuration for the accreditation dossier: a diagram, and each node's time sources and listeners from its daily report. */
 
 import type { Language } from '#base/language.js';
 import type { MemberReport } from '../checks/node-reports.js';

@@ -1,4 +1,4 @@
-/** The cover of the dossier: who applies, as of when, for which TAA, and which samples are enclosed. */
+/** Renders the cover of the accreditation dossier: the applicant, the date, the TAA, and the list of enclosed samples. */
 
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import type { Language } from '#base/language.js';

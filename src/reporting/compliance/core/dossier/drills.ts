@@ -1,6 +1,7 @@
 /**
- * Summarises each drill in the reader's language. A drill's protocol is English, and its hash is on record, so it cannot be translated. The
- * summary comes from the entry's steps in the log, and says only what every drill of that kind must have seen in order to pass.
+ * Summarises each drill for the accreditation dossier, in English or Japanese. A drill's own written report is English, and its hash is on
+ * record, so that report cannot be translated. The summary comes from the steps of the drill's register entry, and says only what every
+ * drill of that kind must have observed in order to pass.
  */
 
 import type { Language } from '#base/language.js';

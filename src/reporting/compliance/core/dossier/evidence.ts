@@ -1,6 +1,6 @@
 /**
- * The evidence for each criterion, at the full width of the page. What several nodes, sites, keys or TSAs have in common is said once,
- * followed by the records of each.
+ * Renders the evidence for each criterion in the accreditation dossier, at the full width of the page. A statement that holds for several
+ * nodes, sites, keys or TSAs is printed once, followed by the records of each.
  */
 
 import type { Language } from '#base/language.js';

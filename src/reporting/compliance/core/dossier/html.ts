@@ -1,4 +1,4 @@
-/** Small pieces of HTML that the parts of the dossier share. Text from users goes through `textHtml` or `link`. */
+/** Small pieces of HTML that the parts of the accreditation dossier share. Text from users goes through `textHtml` or `link`. */
 
 import type { Language } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';

@@ -1,4 +1,4 @@
-/** The dossier's list of the entries of the register, each with its documents and its steps. */
+/** Renders the register's entries for the accreditation dossier, each with its documents and the history of its changes. */
 
 import type { Language } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';

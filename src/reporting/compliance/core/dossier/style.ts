@@ -1,4 +1,4 @@
-/** The dossier's style sheet, for the screen and for A4 paper. */
+/** The style sheet of the accreditation dossier (./index.ts), for the screen and for A4 paper. */
 
 import { colours as palette } from '../../../reports/rendering/colours.js';
 

@@ -1,4 +1,7 @@
-/** The list of verdicts: one line for each criterion. No cell holds text from users, so no name or number of sites lengthens the list. */
+/**
+ * Renders the accreditation dossier's table of verdicts, with one line for each criterion. No cell holds text from users, so long names or
+ * many sites do not make the table longer.
+ */
 
 import type { Language } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';

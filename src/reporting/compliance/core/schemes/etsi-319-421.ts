@@ -1,6 +1,7 @@
 /**
- * The requirements on clocks in clause 7.7 of ETSI EN 319 421 V1.3.1, in our words. They bind the audited TSAs: the table says what the
- * audits of this TAA show of them. Those on the form and the signature of time-stamps (7.7.1-01 to -03, -08, -09) are left out.
+ * The requirements on clocks in clause 7.7 of ETSI EN 319 421 V1.3.1, in our words. The requirements apply to the audited TSAs, and the
+ * compliance table says how far this TAA's audits show them to be met. The requirements on the form and the signature of time-stamps
+ * (7.7.1-01 to -03, -08, -09) are left out.
  */
 
 import { type Scheme, checkedRow } from '../scheme.js';

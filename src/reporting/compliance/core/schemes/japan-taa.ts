@@ -1,6 +1,7 @@
 /**
- * The Japanese accreditation criteria for Time Assessment Authorities. O1.5 is number 1-5 of the operational criteria; H is the obligation
- * in a heading. The titles are paraphrases; the published text is authoritative. `entryKinds` says which entries a row needs.
+ * The Japanese accreditation criteria for Time Assessment Authorities. O1.5 is number 1-5 of the operational criteria; H marks an obligation
+ * that a heading of the criteria states. The titles are paraphrases; the published text is authoritative. `entryKinds` says which register
+ * entries a criterion needs.
  */
 
 import { entryKindNames, entryKinds } from '#state-machine/register/kinds.js';

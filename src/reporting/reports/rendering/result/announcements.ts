@@ -1,4 +1,4 @@
-/** Finds the time of a month that a report may call "as announced": the time inside an interruption that the TAA had announced. */
+/** Finds the periods that a monthly report may call "as announced": those inside an interruption of service that the TAA had announced. */
 
 import type { ReportContent, ReportedConcern, Span } from '../../core/format.js';
 import { addSpan, type Spans } from '../../core/spans.js';

@@ -1,6 +1,6 @@
 /**
- * Describes the concerns of a month, such as stolen keys, stop orders and incidents, for the box at the top of a report. This file also
- * decides which concerns are routine, and so only get a remark.
+ * Describes the events (*concerns*) of a month, such as stolen keys, stop orders and incidents, for the summary box at the top of a monthly
+ * report. This file also decides which concerns are routine, and so only get a remark.
  */
 
 import { concernKinds, type ConcernKind } from '#state-machine/concerns/table.js';

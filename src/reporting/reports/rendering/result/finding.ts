@@ -1,4 +1,4 @@
-/** One thing that the box at the top of a report tells the subscriber about the month. */
+/** The type of one item in the summary box at the top of a monthly report. The code calls such an item a *finding*. */
 export interface Finding {
   readonly sentence: string;
   /** What the subscriber should do about it. */

@@ -1,4 +1,4 @@
-/** Collects what the box at the top of a report says about the month, whoever caused it, and puts the gravest finding first. */
+/** Collects the items of the summary box at the top of a monthly report, whether the TAA or the subscriber caused them, and puts the gravest item first. */
 
 import { HOUR } from '#base/time/types.js';
 import { concernKinds } from '#state-machine/concerns/table.js';

@@ -1,6 +1,6 @@
 /**
- * The sentences of the box that opens a report, in English and Japanese. The parameter `who` names one or several TSAs, or counts them. The
- * parameter `when` names days with their time zone.
+ * The sentences of the summary box at the top of a monthly report, in English and Japanese. The parameter `who` names one or several TSAs,
+ * or counts them. The parameter `when` names days with their time zone.
  */
 
 import type { Language } from '#base/language.js';

@@ -1,6 +1,6 @@
 /**
- * Names TSAs and days in the sentences of the box that opens a report. A report's days are those of UTC, which begin at 09:00 in Japan, so
- * every date is followed by its time zone.
+ * Names TSAs and days in the sentences of the summary box at the top of a monthly report. A report's days are those of UTC, which begin at
+ * 09:00 in Japan, so every date is followed by its time zone.
  */
 
 import { max } from '#base/time/arithmetic.js';

@@ -1,4 +1,4 @@
-/** Tells from a report whether a TSA could serve at the end of the month, for the advice in the box at the top. */
+/** Decides whether a TSA was ready to issue at the end of the month. The summary box at the top of the monthly report chooses its advice by that. */
 
 import { DAY, type TaiNs } from '#base/time/types.js';
 import { MAX_INTERVALS_APART } from '#evidence/moment/audits.js';

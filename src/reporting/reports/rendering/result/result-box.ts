@@ -1,6 +1,6 @@
 /**
- * Builds the box that opens a report, for a subscriber who reads nothing else: the result in one sentence, what to do, and what else
- * happened in the month. The box is red if any finding is a fault.
+ * Builds the summary box at the top of a monthly report, for a subscriber who reads nothing else: the result in one sentence, what to do,
+ * and what else happened in the month. The box is red if any of its items is a fault.
  */
 
 import type { RenderContext } from '../context.js';

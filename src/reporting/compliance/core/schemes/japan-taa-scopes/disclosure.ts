@@ -1,4 +1,4 @@
-/** What the software checks for each criterion of disclosure, and what it leaves to the examiner. */
+/** For each Japanese accreditation criterion on disclosure, a text that says what the software checks, and what the examiner must judge. */
 
 import type { LocalisedText } from '../../finding.js';
 import type { Scopes } from '../../scheme.js';

@@ -1,4 +1,7 @@
-/** The scope of each row of the Japanese criteria. When a row gets another check or paper, change its `checked` too. */
+/**
+ * Joins the *scopes* of the Japanese accreditation criteria: the texts that say what the software checks for a criterion, and what the
+ * examiner must judge. When a criterion gets another check or paper, update its `checked` text too.
+ */
 
 import type { Scopes } from '../../scheme.js';
 import { disclosureScopes } from './disclosure.js';

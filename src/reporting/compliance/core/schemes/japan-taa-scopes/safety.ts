@@ -1,4 +1,4 @@
-/** What the software checks for each criterion of system safety, and what it leaves to the examiner. */
+/** For each Japanese accreditation criterion on system safety, a text that says what the software checks, and what the examiner must judge. */
 
 import type { Scopes } from '../../scheme.js';
 

@@ -1,4 +1,4 @@
-/** What the software checks for each technical criterion, and what it leaves to the examiner. */
+/** For each technical criterion of the Japanese accreditation, a text that says what the software checks, and what the examiner must judge. */
 
 import type { Scopes } from '../../scheme.js';
 
