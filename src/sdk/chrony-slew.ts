@@ -2,8 +2,8 @@
  * Judges whether the host's chrony.conf agrees with the rate error that the SDK assumes of the monotonic clock. The SDK's interlock and
  * `taa-agent check` both take their verdict from here.
  *
- * chronyd also slews the monotonic clock, by default by up to 83,333 ppm. At that rate, a clock that was 2 s behind is right again after
- * 24 s. The SDK would carry the time of the nodes back over those seconds, and confirm tokens that were 2 s wrong.
+ * chronyd also slews the monotonic clock, by default by up to 83,333 ppm. At that rate, a clock that was 2 s behind is right again after 24
+ * s. The SDK would extrapolate the nodes' time backwards over those seconds, and confirm tokens that were 2 s wrong.
  */
 
 import { messageOf } from '#base/thrown.js';

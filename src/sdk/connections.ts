@@ -1,4 +1,7 @@
-/** A client's traffic with the nodes: its session streams, the periodic surveys, and single calls for receipts and reports. */
+/**
+ * Carries a client's traffic with the nodes: session streams, periodic *surveys* of each node's distance and health, and calls for receipts
+ * and reports.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClientEvent, Connection } from './core/events.js';

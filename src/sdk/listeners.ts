@@ -1,4 +1,4 @@
-/** The listeners that a program has added to its client. */
+/** The events that the SDK's client emits, and the listeners that a TSA's program has added for those events. */
 
 import { EventEmitter } from 'node:events';
 import type { DeviceStateMessage } from '#platform/wire/messages.js';

@@ -1,6 +1,6 @@
 /**
- * The clocks of this machine. Node's monotonic clock (on Linux CLOCK_MONOTONIC) stops during a suspend and the uptime does
- * not: a suspend shows in the difference.
+ * Reads the clocks of this machine. Node's monotonic clock (on Linux CLOCK_MONOTONIC) stops during a suspend, but the uptime does not, so
+ * the difference between the two reveals a suspend.
  */
 
 import { openUptime } from '#platform/files/uptime.js';

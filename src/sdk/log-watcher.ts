@@ -1,4 +1,4 @@
-/** The I/O shell around ./core/log-watch.ts: it asks the nodes, keeps the files, and turns findings into errors for the program. */
+/** Does the I/O for ./core/log-watch.ts, which detects a rewritten TAA log: asks the nodes for proofs, keeps the files, and reports conflicts as errors. */
 
 import { nodeVerifier } from '#base/crypto.js';
 import { messageOf } from '#base/thrown.js';

@@ -1,6 +1,6 @@
 /**
- * The gRPC connection to one node. It stays open and carries at most one session, plus short calls such as surveys. Callers use our own
- * message types; protobuf conversion happens here.
+ * The gRPC connection to one node. The connection stays open and carries at most one session, plus short calls such as health queries.
+ * Callers use the project's own message types, which are converted to protobuf here.
  */
 
 import { connectivityState, type ClientDuplexStream, type MethodDefinition } from '@grpc/grpc-js';

@@ -1,4 +1,7 @@
-/** One client's connections to the cluster's nodes, each opened when first needed, and the surveys that measure their distance. */
+/**
+ * Holds one client's connections to the cluster's nodes, each opened when first needed. It also *surveys* the nodes, to learn which are near
+ * and healthy.
+ */
 
 import { randomBytes } from 'node:crypto';
 import type { Directory } from './core/directory.js';

@@ -1,4 +1,4 @@
-/** Wraps the clock that the program passed in: whatever its code does, the client gets a valid reading or null. */
+/** Wraps the clock function that the TSA's program passed in, so that the client gets a valid reading or null, whatever that function returns or throws. */
 
 import type { OwnReading } from './core/events.js';
 import type { TsaClock } from './options.js';

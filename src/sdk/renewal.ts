@@ -1,4 +1,4 @@
-/** Fetches the TSA's renewed certificate into its store, at the first session and then twice an hour. */
+/** Fetches the TSA's renewed TLS certificate from a node and stores it, at the first session and then twice an hour. */
 
 import { join } from 'node:path';
 import { RENEWED_CERTIFICATE, renews, storeRenewal } from '#platform/files/renewed-certificate.js';

@@ -1,4 +1,4 @@
-/** Fetches the monthly report of the device's subscriber from any node that has it, verifies it by its receipt, and stores it. */
+/** Fetches the subscriber's monthly report from any node that has it, verifies the report with its receipt, and stores the report. */
 
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';

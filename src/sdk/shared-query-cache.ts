@@ -1,4 +1,4 @@
-/** A short-lived cache that lets the clients of one program share query results, since they run on the same machine. */
+/** A short-lived cache of the nodes' replies. All SDK clients in one program share the cache, since they run on the same machine. */
 
 /** Long enough for hundreds of clients that start together. */
 const FRESH_MS = 2_000;

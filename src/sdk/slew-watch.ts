@@ -1,8 +1,8 @@
 /**
- * Follows the host's chrony.conf while a client runs, because chrony may be installed or its file replaced at any time.
+ * Watches the host's chrony.conf while a client runs, because chrony may be installed or its file replaced at any time.
  *
  * An editor leaves the file empty or missing for a moment, so a change counts only if two polls in a row agree. A file that cannot be read
- * closes the interlock, unless it limited the slew when it was last read: chronyd goes on with the rate that it has.
+ * closes the interlock, unless the file limited the slew rate when it was last read, because a running chronyd keeps that rate.
  */
 
 import { isDeepStrictEqual } from 'node:util';

@@ -1,4 +1,4 @@
-/** Checks what a program states about its time-stamping units and its tokens. */
+/** Validates what a TSA's program passes to the SDK: the certificates of its time-stamping units, its tokens, and its reports of faults. */
 
 import { equalBytes } from '#base/bytes.js';
 import { unitCertificatesIn } from '#platform/files/unit-certificates.js';

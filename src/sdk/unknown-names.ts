@@ -1,4 +1,4 @@
-/** JavaScript has no compiler to catch a mistyped option or event. A warning names it; an error would break programs that run today. */
+/** Warns of a mistyped name of an option or event, which no compiler catches in JavaScript. An error would break programs that run today. */
 
 /** Every key of `T`, so that the compiler keeps the list complete. */
 export type Names<T> = Readonly<Record<keyof T, true>>;

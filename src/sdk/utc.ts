@@ -1,4 +1,4 @@
-/** UTC from the SDK's instants, which count TAI. Dividing an instant by a million gives a `Date` that is 37 s ahead. */
+/** Converts the SDK's instants, which are TAI nanoseconds, to UTC. Simply dividing an instant by a million would give a `Date` that is 37 s ahead. */
 
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';

@@ -1,7 +1,7 @@
 /**
- * Schedules the audits of one run: their request numbers 1, 2, 3 …, the audit in progress, its readings, and when the next is due.
- * Invariant: at most one audit is in progress, and a request number means the same audit on every node. An unknown outcome is requested
- * again under its number, and the lease counts from the first request.
+ * Schedules a TSA's audits while its program runs: the request numbers 1, 2, 3 …, the audit in progress, its readings, and when the next
+ * audit is due. Invariant: at most one audit is in progress, and a request number means the same audit on every node. An audit whose outcome
+ * is unknown is requested again under the same number, and the lease counts from the first request.
  */
 
 import { min } from '#base/time/arithmetic.js';

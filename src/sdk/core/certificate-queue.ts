@@ -1,6 +1,6 @@
 /**
- * The queue of verified passes that wait to be stored. They are written one at a time, oldest first. Invariant: a failed write blocks the
- * later ones, so that neither a full disk nor a crash leaves a gap among the stored certificates.
+ * Queues the verified audit certificates that wait to be stored. They are written one at a time, oldest first. Invariant: a failed write
+ * blocks the later writes, so that neither a full disk nor a crash leaves a gap among the stored certificates.
  */
 
 import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '#base/time/types.js';

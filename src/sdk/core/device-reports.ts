@@ -1,6 +1,7 @@
 /**
- * Reports faults of tokens and unregistered units to the TAA. It compares what the program has stated with what the node says is on record,
- * and sends the difference until there is none. So a lost message, a change of node or a cluster that is not upgraded yet only delay it.
+ * Reports faulty tokens and unregistered units to the TAA. The class compares what the TSA's program has stated with what the node says is
+ * on record, and sends the difference until there is none. So a lost message, a change of node or a cluster that is not upgraded yet only
+ * delays a report.
  */
 
 import { saltedHash } from '#base/salted-hash.js';

@@ -1,9 +1,9 @@
 /**
- * Which nodes a client may connect to, at which addresses, and under which roots.
+ * Tracks which nodes a client may connect to, at which addresses, and under which root certificates.
  *
- * Who is a member follows from the signed history of the members, verified against the genesis, and never from a node's word. Addresses
- * are unsigned hints. Invariant: no hint replaces a configured address, or erases the address at which a node last proved its identity.
- * A stolen node therefore cannot cut a client off from the nodes that it has reached before.
+ * Who is a member follows from the signed history of the members, verified against the genesis, and never from a node's word. Addresses are
+ * unsigned hints. Invariant: no hint replaces a configured address, or erases the address at which a node last proved its identity. A
+ * compromised node therefore cannot cut a client off from the nodes that it has reached before.
  */
 
 import { equalBytes } from '#base/bytes.js';

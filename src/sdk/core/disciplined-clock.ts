@@ -1,16 +1,16 @@
 /**
- * The software clock of a TSA: distributed time, extrapolated with the monotonic clock between exchanges with nodes.
- * Invariants: while time is served, it never goes back; and the served interval contains the true time whenever the intervals of
- * the exchanges do.
+ * The software clock of a TSA: the time that the nodes distribute, extrapolated with the monotonic clock between two time queries
+ * (*exchanges*). Invariants: while time is served, it never goes back; and the served interval contains the true time whenever the intervals
+ * of the exchanges do.
  *
  * Corrections are slewed: the served time runs within 5 % of true speed. Only a correction forward by more than 128 ms, or by
  * half of the policy's limit, is a step. During a correction the served time may lie outside of the proven interval, which is then
  * widened to include it.
  *
- * There is one exception. If exchanges contradict each other, or were forgotten after a clock jump, and the served time is more
- * than 128 ms ahead, the clock is set anew: slewing back the error of a node that was 10 s ahead would take minutes. Until it has
- * new exchanges it is `unsynchronised`, and the interlock stays closed until another audit is passed, so that no token is issued
- * between the two times. The same happens if the served time is proven to be ahead by more than half of the policy's limit.
+ * There is one exception. If exchanges contradict each other, or were forgotten after a clock jump, and the served time is more than 128 ms
+ * ahead, the clock is set anew: slewing back the error of a node that was 10 s ahead would take minutes. Until new exchanges arrive, the
+ * clock is `unsynchronised`, and the interlock stays closed until another audit is passed, so that no token is issued between the two times.
+ * The same happens if the served time is proven to be ahead by more than half of the policy's limit.
  */
 
 import { builtinLeapTable, nextLeap, taiMinusUtcAt, type LeapTable } from '#base/time/leap-table.js';

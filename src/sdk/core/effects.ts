@@ -1,4 +1,4 @@
-/** Queues the effects of the client's state machine, in order, until the shell takes them. */
+/** Queues the actions (*effects*) that the client's state machine asks for, in order, until ../client.ts carries them out. */
 
 import type { ClientEffect, ClientNotification } from './events.js';
 

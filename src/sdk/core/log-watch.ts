@@ -1,6 +1,6 @@
 /**
  * Verifies after each certificate that the TAA's log still extends what this TSA has seen. The *base* is the oldest receipt whose checkpoint
- * no later one is proven to contain; usually that is the newest receipt. A new receipt is compared with the earlier ones:
+ * is not yet proven to be part of a later checkpoint; usually that is the newest receipt. A new receipt is compared with the earlier ones:
  *
  *   it shows a newer recovery                                    no conflict: the TAA has declared its loss
  *   it has the same size with another root                       conflict
@@ -9,7 +9,8 @@
  *   the proofs of two sites fail                                 conflict
  *   no node gives a proof                                        both are kept, and compared with the next receipt
  *
- * Invariant: nothing here closes the interlock. A second history does not make the time wrong, and would stop every TSA at once.
+ * Invariant: nothing here closes the interlock. A forked log does not make the time wrong, and closing for a fork would stop every TSA at
+ * once.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,6 +1,6 @@
 /**
- * Which nodes this client can connect to. The client tells the node of its session, because only a TSA can see a firewall between itself
- * and another site. A node that was not tried is in neither list.
+ * Tracks which nodes this client can reach and which it cannot. The client reports both lists to its current node, because only a TSA can
+ * see a firewall between itself and another site. A node that was not tried is in neither list.
  */
 
 import type { ReachReport } from '#platform/wire/messages.js';

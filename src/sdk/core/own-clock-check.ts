@@ -1,6 +1,6 @@
 /**
- * Checks the TSA's own clock between audits: it must have a reading, and be within the policy's limit of distributed time. Otherwise the
- * interlock closes at once, however long its lease still runs.
+ * Checks the TSA's own clock between audits: the clock must give a reading, and be within the policy's limit of the time that the nodes
+ * distribute. Otherwise the interlock closes at once, however long the lease still runs.
  */
 
 import { type DurNs, type MonoNs, NS_PER_MS } from '#base/time/types.js';

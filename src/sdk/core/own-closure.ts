@@ -1,6 +1,6 @@
 /**
- * Decides what the client tells its node about being closed. Audits pass and leases are renewed while, for example, chrony's file keeps the
- * interlock closed, so the TAA would otherwise show a TSA that refuses every customer as one that may issue.
+ * Decides when the client tells its node that the TSA refuses requests for a local cause, such as an unsafe chrony.conf. Audits still pass
+ * and leases are renewed meanwhile, so the TAA would otherwise show that the TSA may issue.
  */
 
 import { NS_PER_S, type MonoNs } from '#base/time/types.js';

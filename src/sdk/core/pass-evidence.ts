@@ -1,6 +1,6 @@
 /**
- * Processes a passed audit: its receipt is verified, then stored, and only then does the interlock open. So there is never a permission
- * without evidence on disk.
+ * Processes a passed audit: the receipt is verified, then stored, and only then does the interlock open. So a TSA never issues without
+ * evidence on disk.
  */
 
 import { min } from '#base/time/arithmetic.js';

@@ -1,7 +1,7 @@
 /**
- * Verifies receipts: the certificate is signed by a node of this cluster, in the audit log, covered by a checkpoint of a
- * majority, and about this device, this audit and this request. The only trust anchor is the genesis; nothing that a node says
- * is believed without proof.
+ * Verifies the receipt of an audit: the certificate must be signed by a node of this cluster, in the audit log, covered by a checkpoint that
+ * a majority of the nodes has cosigned, and about this device, this audit and this request. The only trust anchor is the genesis; nothing
+ * that a node says is believed without proof.
  */
 
 import { equalBytes } from '#base/bytes.js';

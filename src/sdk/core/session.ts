@@ -11,7 +11,7 @@
  * - ./own-clock-check.ts: the TSA's clock between two audits
  * - ./site-comparison.ts: whether a second site agrees with the node's time
  * - ./device-reports.ts: what the TSA reports about its tokens and units
- * - ./own-closure.ts: what the TSA tells its node about being closed
+ * - ./own-closure.ts: telling the node that the TSA refuses requests for a local cause
  * - ./tokens/token-log.ts: the record of each token
  * - ./stop-orders.ts: stop orders
  * - ./interlock.ts: whether the TSA may issue

@@ -1,16 +1,16 @@
 /**
  * Compares the time of the session's node with that of other sites, because the node that sets a TSA's clock also audits it.
  *
- * The *claim* is the time as the session's node tells it. A *round* asks one other site, and all of them if that one is slow or disagrees:
+ * The *claim* is the time according to the session's node. A *round* asks one other site, and all sites if the first is slow or disagrees:
  *
  *   one site agrees with the claim                   the claim is accepted
  *   two sites disagree with it, and agree together   the node is outvoted and left; their time is accepted
  *   a site disagrees, and no third one decides       the interlock is closed
  *   no site answers                                  the claim is accepted, unless it contradicts the time that was accepted before
  *
- * Invariant: time is served and audits are requested only while the claim overlaps the accepted time. So a step is never served, and a
- * node can move the time between two rounds only as fast as the monotonic clock may err. A site that disagrees closes nothing until its
- * round has ended, because it may be the one that is wrong.
+ * Invariant: time is served and audits are requested only while the claim overlaps the accepted time. So a step is never served, and a node
+ * can shift the time between two rounds only as fast as the monotonic clock may err. A site that disagrees does not close the interlock
+ * until the round has ended, because that site may itself be wrong.
  */
 
 import { MINUTE, NS_PER_MS, NS_PER_S, NS_PER_US, clamp, taiNs } from '#base/time/types.js';

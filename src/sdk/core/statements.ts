@@ -1,6 +1,6 @@
 /**
- * The statements that a TSA signs with the key of its TLS certificate: its readings in an audit, and that it has obeyed a stop
- * order. They are deterministic CBOR (proto/taa/v1/time.proto); the bytes that are signed are also those sent and stored.
+ * The statements that a TSA signs with the key of its TLS certificate: the clock readings in an audit, and the acknowledgement of a stop
+ * order. The statements are deterministic CBOR (proto/taa/v1/time.proto); the bytes that are signed are also those sent and stored.
  */
 
 import type { TaiNs } from '#base/time/types.js';

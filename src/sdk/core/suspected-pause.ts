@@ -1,7 +1,8 @@
 /**
- * The times that the TSA wrote before it saw a sign of a pause: one node, or its own clock, is ahead of distributed time. Only two sites can
- * prove the pause (./unconfirmed-times.ts), and a restart forgets the readings that they need. So the suspicion is stored as a fault
- * meanwhile, which a later run reports. ./tokens/confirmation.ts does the same for each recorded token.
+ * Tracks the times that the TSA may have written into tokens between a suspected pause of its virtual machine and the first sign of that
+ * pause. The sign is that one node, or the TSA's own clock, is ahead of the SDK's time. Only two sites can prove the pause
+ * (./unconfirmed-times.ts), and a restart loses the readings that the proof needs. So the suspicion is stored as a fault meanwhile, which
+ * the program reports after a restart. ./tokens/confirmation.ts does the same for each recorded token.
  */
 
 import type { MonoNs, TaiInterval } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * Computes an interval that contains the true time from the exchanges with nodes. It holds if the nodes' intervals do, and if the rate
- * error of this machine's monotonic clock is within the assumed bound.
+ * Computes an interval that contains the true time from the time queries (*exchanges*) with nodes. The interval is right if the nodes' own
+ * intervals are right, and if the rate error of this machine's monotonic clock is within the assumed bound.
  *
  * Invariant: the interval at a monotonic instant is the intersection of the intervals that each exchange allows there. An empty
  * intersection proves that an assumption is wrong; then only the newest exchange is kept.

@@ -1,6 +1,6 @@
 /**
- * The time queries of one session: when to send one, which query a response belongs to, and whether the node still answers. Time needs no
- * consensus, so a healthy node answers at once; one that does not is left for another.
+ * Tracks the time queries of one session: when to send a query, which query a response belongs to, and whether the node still answers. Time
+ * needs no consensus, so a healthy node answers at once. The client leaves a node that does not answer.
  */
 
 import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, clamp, durNs, monoNs } from '#base/time/types.js';

@@ -1,12 +1,12 @@
 /**
- * The times that the TSA could write into tokens since two sites last agreed. They become a fault if two sites then prove that distributed
- * time was false, and that the TSA's clock had followed it beyond the limit. A clock that stayed right, or an interlock that stayed closed,
- * causes none, so a node cannot put good tokens in doubt by lying.
+ * Tracks the times that the TSA could write into tokens since two sites last confirmed the SDK's time (*distributed time*). These times are
+ * reported as a fault if two sites then prove that distributed time was false, and that the TSA's clock had followed it beyond the limit.
+ * There is no fault if the TSA's clock stayed right or the interlock stayed closed, so a node cannot put good tokens in doubt by lying.
  *
- * Distributed time is also false after a *pause*: a virtual machine resumes with all its clocks behind, and none of them shows it. Two
- * majorities then contradict each other. Nothing tells when between them the pause fell, so all the times written between them count.
- * A program that is killed after a pause compares nothing any more. Its successor then finds the TSA's clock behind, and reports the
- * times of the tokens that it has inherited in the journal.
+ * Distributed time is also false after a *pause*: a virtual machine resumes with all its clocks behind, and no local clock shows the pause.
+ * The sites' answers before and after the pause then contradict each other. Nothing shows when the pause fell between those answers, so all
+ * the times written between them count. A program that is killed after a pause compares nothing any more. After a restart, the program finds
+ * the TSA's clock behind, and reports the times of the unrecorded tokens that the earlier run left on disk.
  */
 
 import { max, min } from '#base/time/arithmetic.js';

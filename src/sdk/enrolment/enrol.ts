@@ -1,4 +1,4 @@
-/** The last step of joining: the TSA checks the operator's enrolment file against its own key, and keeps it for `connect`. */
+/** The last step of enrolment: the TSA checks that the enrolment file from the TAA matches the TSA's own key, and stores the file for `connect`. */
 
 import { existsSync } from 'node:fs';
 import { equalBytes, hexOf } from '#base/bytes.js';

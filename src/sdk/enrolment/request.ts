@@ -1,4 +1,4 @@
-/** The first step of joining: the TSA makes its private key, and a certificate request (PKCS#10, RFC 2986) for the operator. */
+/** The first step of enrolment: the TSA makes its private key, and a certificate request (PKCS#10, RFC 2986) for the TAA's operator. */
 
 import { generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';

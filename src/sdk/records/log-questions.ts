@@ -1,4 +1,7 @@
-/** The two questions that a TSA asks the nodes about its records. A Yes needs a proof under a verified checkpoint, from any node. */
+/**
+ * Asks the nodes whether the log still extends an earlier checkpoint, and whether the log holds the records of given tokens. A positive
+ * reply counts only with a proof under a verified checkpoint, which any node may give.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { max, min } from '#base/time/arithmetic.js';

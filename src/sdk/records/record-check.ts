@@ -1,15 +1,15 @@
 /**
- * Finds the tokens that have lost their record in a recovery or a rollback of the TAA. It runs after each certificate:
+ * Finds the tokens that have lost their record in a recovery or a rollback of the TAA. The check runs after each audit certificate:
  *
  *   proven list, kept ── the log no longer begins with its checkpoint ──┐                ┌─ a node proves a record ──► kept again
  *                                                                       ├─► unchecked ───┤
  *   token in the journal ── its list came too late ─────────────────────┘                └─ two sites lack it ──► expired-tokens.csv
  *
- * The log can change its history only between two sessions. So each file of lists is checked once after its session, and all are checked
- * again at a start, a recovery or a conflict.
+ * The log can change its history only between two sessions. So each file of lists is checked once after its session, and all files are
+ * checked again at a start, a recovery or a conflict.
  *
- * Invariants: a token is stored at its next place before it leaves the last, so a crash only repeats work. No token is sent again: a new
- * record would vouch for a token whose audits the TAA may have lost too.
+ * Invariants: a token is written to its next file before it is removed from the previous file, so a crash only repeats work. No token is
+ * sent again: a new record would vouch for a token whose audits the TAA may have lost too.
  */
 
 import { decode, type CborMap } from '#base/cbor.js';

@@ -1,4 +1,4 @@
-/** What the Linux kernel says about the present boot of this machine. */
+/** Reads Linux's boot id and time namespace, which show whether two processes read the same monotonic clock. */
 
 import { readFileSync } from 'node:fs';
 import { nullIfMissing } from './durable-file.js';

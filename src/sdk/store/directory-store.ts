@@ -1,4 +1,4 @@
-/** The file `MEMBERS` in the store: what a client has learnt about the cluster, so that it finds the nodes after a restart. */
+/** The file `MEMBERS` in the SDK's store. It keeps what a client has learnt about the cluster's nodes, so that the client finds them after a restart. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

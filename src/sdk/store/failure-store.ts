@@ -1,6 +1,6 @@
 /**
  * Stores the audits that ended without a certificate, as the nodes reported them: `failures/<year>/<month>/<day>.jsonl` by UTC date, one
- * line of JSON each. They explain the gaps between certificates. They are unsigned: the evidence is in the TAA's log.
+ * line of JSON each. These lines explain the gaps between certificates. They are unsigned: the evidence is in the TAA's log.
  */
 
 import { readFileSync } from 'node:fs';

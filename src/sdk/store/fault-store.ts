@@ -1,4 +1,4 @@
-/** Keeps the faults that the client has found in the file `FAULTS`, until they are on record. */
+/** Keeps the faults of the TSA's time that the client has found in the file `FAULTS`, until the TAA has recorded them. */
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,7 +1,8 @@
 /**
- * The files of ../core/log-watch.ts: its base in `LOG-BASE`, a folder in `conflicts/` for each conflict, and the last receipt before each
- * recovery in `recoveries/`. Invariant: the base on disk moves on only after the evidence before it is durable, so a restart finds an
- * unsaved conflict again.
+ * Stores the files with which ../core/log-watch.ts detects a rewritten TAA log. `LOG-BASE` holds the *base*, the receipt with which later
+ * checkpoints are compared. `conflicts/` holds a folder for each conflict, and `recoveries/` the last receipt before each recovery.
+ * Invariant: the base on disk is replaced only after the evidence of earlier conflicts is durable, so a restart finds an unsaved conflict
+ * again.
  */
 
 import { readFile, readdir, rename, writeFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** Tracks a TSA's newest certificate: from this run or, before the first one arrives, from its store. */
+/** Tracks a TSA's newest audit certificate. Until a certificate arrives after a start, the newest one on disk is used. */
 
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { nodeVerifier } from '#base/crypto.js';

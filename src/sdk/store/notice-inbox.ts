@@ -1,5 +1,5 @@
 /**
- * Receives the time authority's notices for the subscriber. Each reaches the program at least once, and usually exactly once: the file
+ * Receives the TAA's notices for the subscriber. Each notice reaches the TSA's program at least once, and usually exactly once: the file
  * `NOTICES` in the store holds the number of the last one, and a repeated notice is only acknowledged again. The acknowledgement is sent
  * once the file is durable.
  */

@@ -1,9 +1,10 @@
 /**
- * The files `tokens/<segment>.open`, from which a later run of the same boot takes up the comparisons of that segment's tokens
- * (../core/tokens/confirmation.ts). They are never synced, because a power cut ends the boot.
+ * Encodes the files `tokens/<segment>.open`, which list the tokens whose time still waits for confirmation by the nodes
+ * (../core/tokens/confirmation.ts). A restarted program resumes those confirmations, unless the machine has rebooted. The files are never
+ * synced, because a power cut causes a reboot anyway.
  *
- * An entry has the token's hash, four integers of 64 bits, a byte for `allowsBackdating`, and a CRC-32. The CRC-32 continues from that of
- * the monotonic clock's name, so the entries of another boot count as never written, like damaged ones.
+ * The data of each token consists of the token's hash, four integers of 64 bits, a byte for `allowsBackdating`, and a CRC-32. The CRC-32
+ * also covers the name of the monotonic clock, which differs for each boot. So data from another boot is ignored, like damaged data.
  */
 
 import { crc32 } from 'node:zlib';

@@ -1,4 +1,4 @@
-/** What the Linux kernel says about the holder of a store's lock: whether its process, and the thread that ran the SDK, still run. */
+/** Asks the Linux kernel whether the holder of the SDK store's lock is still alive: both the process, and the thread that ran the SDK. */
 
 import { readFileSync, readlinkSync } from 'node:fs';
 import { codeOf } from '#base/thrown.js';

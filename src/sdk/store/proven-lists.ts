@@ -1,11 +1,11 @@
 /**
- * The token lists whose record was proven, so that a TSA can tell which tokens a recovery or a rollback has cost their record. Each file
- * `proven/<number>.v1` is a series of lists, whose numbers are big-endian:
+ * Stores the token lists that were proven to be in the TAA's log, so that a TSA can tell which tokens lost their record in a recovery or a
+ * rollback. Each file `proven/<number>.v1` is a series of lists in this layout, with big-endian numbers:
  *
  *   leaf (8) │ tree size (8) │ root (32) │ time (8) │ count (2) │ count × (hash (32) │ genTime (8)) │ CRC-32 (4)
  *
- * `proven/BEGIN` has one such entry without tokens: the newest list that is not kept. The folder is apart from `tokens/`, because every
- * release sends all that it finds there to the TAA. Calls must not overlap.
+ * `proven/BEGIN` has one such list without its tokens: the newest list that is not kept. The folder is apart from `tokens/`, because every
+ * version of the SDK sends everything in `tokens/` to the TAA. Calls must not overlap.
  */
 
 import { open, readFile, readdir, rm, stat } from 'node:fs/promises';

@@ -1,9 +1,10 @@
 /**
- * The files of the journal of tokens: `tokens/<segment>.v1`, each a series of entries of a hash (32 bytes), a time (8) and a CRC-32 of both
- * (4). Entries have one size, so a damaged one costs no other. ../core/tokens/journal-writer.ts decides what is written and deleted.
- * The file `CONTRADICTED` beside that folder has the same entries, for the tokens that the next run must not record.
- * `<segment>.confirmed` and `<segment>.tolerated` repeat the entries of the tokens with that note. They are files of their own, because
- * in a stored segment every entry is a token. ./open-comparisons.ts describes `<segment>.open`.
+ * Reads and writes the *token journal*, in which a TSA keeps token hashes until the TAA has recorded them. Each file `tokens/<segment>.v1`
+ * is a series of items: a hash (32 bytes), a time (8) and a CRC-32 of both (4). All items have the same size, so a damaged item affects no
+ * other. ../core/tokens/journal-writer.ts decides what is written and deleted. The file `CONTRADICTED` beside that folder has items of the
+ * same form, for the tokens that must not be recorded after a restart. `<segment>.confirmed` and `<segment>.tolerated` repeat the items of
+ * the tokens whose time two sites or one node have accepted. These marks have files of their own, because every item in a segment counts as
+ * a token. ./open-comparisons.ts describes `<segment>.open`.
  */
 
 import { appendFileSync, rmSync, statSync, truncateSync } from 'node:fs';

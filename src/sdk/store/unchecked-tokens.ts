@@ -1,6 +1,7 @@
 /**
- * The tokens that may have no record, until the nodes have decided about them: `unchecked-tokens/<number>.csv`, with the columns of
- * `expired-tokens.csv`. People may read these files, and delete one to give its tokens up. Calls must not overlap.
+ * Stores the tokens whose record the TAA may have lost, until the nodes have shown whether the record exists. The files are
+ * `unchecked-tokens/<number>.csv`, with the columns of `expired-tokens.csv`. People may read these files, and may delete a file to end the
+ * search for its tokens. Calls must not overlap.
  */
 
 import { readFile } from 'node:fs/promises';

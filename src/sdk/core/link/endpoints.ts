@@ -1,7 +1,8 @@
 /**
- * Chooses the node to connect to next: the nearest one that is fit, i.e. has time and can certify. Invariant: a failed node is not dialled
- * again until its backoff has passed or it reports that it is fit. Fit nodes come first, so losing one node costs a single dial and no
- * waiting. A busy node is not dialled for as long as it asked, even if it is fit, because early retries make other clients wait longer.
+ * Chooses the node to connect to next: the nearest node that is *fit*, which means that it has the time and can issue audit certificates.
+ * Invariant: a failed node is not dialled again until its backoff has passed or it reports that it is fit. Fit nodes come first, so losing
+ * one node costs a single dial and no waiting. A busy node, even a fit one, is not dialled during the pause that it asked for, because early
+ * retries make other clients wait longer.
  */
 
 import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';

@@ -1,7 +1,7 @@
 /**
- * Decides when to leave the node of a session for another. Invariant: a node that cannot certify is left only for one that has since
- * reported that it can. Older reports do not count: the whole site may be cut off, and the client could not return, because opening a
- * session needs a commit and therefore a quorum.
+ * Decides when the client leaves its current node for another node. Invariant: a node that cannot issue audit certificates is left only for
+ * a node that has since reported that it can. Older reports do not count: the whole site may be cut off, and the client could not return,
+ * because opening a session needs a commit and therefore a quorum.
  */
 
 import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '#base/time/types.js';

@@ -1,6 +1,7 @@
 /**
- * What the client does after an audit whose round trips were too long. Another audit over the same path would decide nothing either, and
- * three such audits in a row send the subscriber a notice. Time queries leave no record, so they watch the path instead:
+ * Decides what the client does after an audit that was inconclusive because its round trips were too long. Another audit over the same
+ * network path would be inconclusive too, and three such audits in a row send the subscriber a notice. Time queries leave no record, so the
+ * client watches the path with time queries instead:
  *
  *   a time query is faster than `maxDelay`                   the next audit is brought forward
  *   another node is that fast, and a later query is not      the client moves to that node

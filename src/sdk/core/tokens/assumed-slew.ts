@@ -1,11 +1,13 @@
 /**
- * Says how fast the host may have slewed its monotonic clock since a token was checked, and so whether a comparison confirms that token.
+ * Bounds how fast the host may have slewed its monotonic clock since a token's time was checked. That bound decides whether a later
+ * comparison with the nodes' time confirms the token (./confirmation.ts).
  *
  * On Linux, whatever corrects the host's clock also slews the monotonic clock. A host that was paused for 390 ms is right again within
- * seconds, and the time of the nodes, carried back with that clock, then agrees with a token that was 390 ms wrong. So a confirmation
- * assumes the fastest slew, unless chrony's file limits the slew (../../chrony-slew.ts).
+ * seconds, and the time of the nodes, extrapolated backwards with the monotonic clock, then agrees with a token that was 390 ms wrong. So a
+ * confirmation assumes the fastest slew, unless chrony.conf limits the slew (../../chrony-slew.ts).
  *
- * Only confirming takes that rate. To refute with it would cost right tokens their record after an outage of five seconds.
+ * The fastest slew is assumed only for confirming a token. If it were also used to declare tokens wrong, correct tokens would go unrecorded
+ * after an outage of five seconds.
  */
 
 import { max } from '#base/time/arithmetic.js';

@@ -1,6 +1,7 @@
 /**
- * Confirms after the fact the time against which each token was checked. No local clock reveals that a virtual machine was paused, because
- * all of its clocks stand still together. Only a node that is asked *after* the check can tell:
+ * Checks afterwards, with the nodes, that the SDK's time was right when each token was checked against that time. No local clock reveals
+ * that a virtual machine was paused, because all of its clocks stop together. Only a node that is asked *after* the check can reveal the
+ * pause. A token ends up *confirmed*, *refuted* (shown to be wrong), or *plain* (recorded without confirmation):
  *
  *   monotonic clock    ── check ── token leaves ───── query ── answers of two sites ──
  *   compared               [◄─────────── their time, carried back ───────────┘
@@ -10,11 +11,12 @@
  *   neither                                            plain
  *   no second site answers                             plain, unless ./tolerated-tokens.ts gets its answer
  *
- * A pause between the check and the answers refutes a right token, and never confirms a wrong one. So comparisons are frequent.
- * The monotonic clock runs on while the program restarts or stalls, so the comparison stays open across both. A reboot or a suspend ends it.
+ * A pause between the check and the answers refutes a right token, and never confirms a wrong one. So comparisons are frequent. The
+ * monotonic clock runs on while the program restarts or stalls, so the comparison stays open across both. A reboot or a suspend ends the
+ * comparison.
  *
  * One node, or the TSA's own clock, can only *contradict* a token. Invariant: such a token is recorded only after a proof that its time was
- * within the limit, by two sites or by each node that objected. It is refuted when no such proof can come any more.
+ * within the limit, by two sites or by each node that objected. The token is refuted when no such proof can come any more.
  */
 
 import { NS_PER_S, type MonoNs, type TaiInterval } from '#base/time/types.js';

@@ -1,9 +1,10 @@
 /**
- * Decides what is written to the journal of tokens, which is a series of numbered segments.
+ * Decides what is written to the *token journal*: the numbered files (*segments*) in which a TSA keeps token hashes until the TAA has
+ * recorded them.
  *
- * Invariants: one write is under way at a time, and takes all that waited for it, so a token waits for at most two syncs. A segment is
- * deleted only when all of its tokens are released. Nothing is appended to a segment after a failed write or a restart, since its end may be
- * torn.
+ * Invariants: one write is under way at a time, and includes all waiting tokens, so a token waits for at most two syncs. A segment is
+ * deleted only when none of its tokens needs to be kept. Nothing is appended to a segment after a failed write or a restart, since the
+ * segment may end in a partial write.
  */
 
 import { NS_PER_S, type MonoNs } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * Packs journalled tokens into lists, confirmed and plain ones apart, and keeps each list until it is proven. The oldest list that is not in
- * flight is sent first.
+ * Packs the hashes of a TSA's tokens into token lists, with separate lists for confirmed and unconfirmed tokens. Each list is kept until a
+ * node proves that the log contains it. The oldest list that is not in flight is sent first.
  */
 
 import { max, min } from '#base/time/arithmetic.js';

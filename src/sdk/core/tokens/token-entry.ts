@@ -1,4 +1,4 @@
-/** What the token log keeps of a token, and the check that a token must pass to get there. */
+/** The data that the SDK keeps of a token in order to record it with the TAA, and the check that a token must pass before it is recorded. */
 
 import { sha256 } from '#base/crypto.js';
 import { DerError } from '#base/der.js';

@@ -1,24 +1,25 @@
 /**
- * The TSA's side of the token log (src/evidence/token-lists.ts):
+ * Gets the hash of each token of a TSA recorded in the TAA's log (src/evidence/token-lists.ts). Meanwhile the hash is kept in the *journal*
+ * on the TSA's disk. A token is *refuted* if the nodes show that its time was wrong:
  *
  *   quota ──► journal, synced ──► the token may leave
  *                    └──► ./confirmation.ts ──► list ──► node ──► proof under a checkpoint ──► released from the journal
  *                                └──► refuted ──► listed for people ─────────────────────────────┘
  *
- * Invariant: a hash leaves the journal only if its token is refuted, or by a verified record, which either counts for its token or shows
- * that no later one will. ../../records/record-check.ts then takes over.
+ * Invariant: a hash leaves the journal only if its token is refuted, or if a verified record either counts for the token or shows that no
+ * later record will. ../../records/record-check.ts then takes over.
  *
- * The disk tells the next run how far each token has come:
+ * After a restart, the files on disk show the state of each token:
  *
- *   marked as contradicted                          refuted, since that run does not know who objected
+ *   marked as contradicted                          refuted, since the new run does not know who objected
  *   noted as confirmed or tolerated                 recorded as such
  *   open, with no reboot or suspend since           compared
  *   otherwise                                       recorded as plain
  *
  * So one lying node and a restart can cost right tokens their record, but no restart records a token that was seen to be wrong.
  *
- * Each certificate moves the window of later lists, so no audit is requested while an old hash that may still count is unrecorded. Its age
- * decides nothing, because only the cluster knows for how long it was out of service.
+ * Each audit certificate advances the window of times that later lists may cover, so no audit is requested while an old hash that may still
+ * count is unrecorded. The age of the hash decides nothing, because only the cluster knows for how long the cluster was out of service.
  */
 
 import { abs, min } from '#base/time/arithmetic.js';

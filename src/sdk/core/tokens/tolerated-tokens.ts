@@ -1,7 +1,9 @@
 /**
- * The tokens to which one node had no objection, while they wait for a second site.
+ * Holds the *tolerated* tokens: those whose time one node has accepted, and which wait for a second site to confirm them
+ * (./confirmation.ts).
  *
- * Invariant: the wait can only gain. Each of these tokens has earned a plain record, so nothing that happens later contradicts or refutes it.
+ * Invariant: waiting never harms a token. Each tolerated token is recorded at least as unconfirmed, and nothing that happens later marks it
+ * as wrong.
  */
 
 import { MINUTE, type MonoNs } from '#base/time/types.js';
