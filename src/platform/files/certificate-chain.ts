@@ -1,4 +1,4 @@
-/** Sorts certificates into a chain. Authorities send them in any order, but TLS needs the leaf first. */
+/** Sorts X.509 certificates into a chain. Certificate authorities send them in any order, but TLS needs the end-entity certificate first. */
 
 import { equalBytes } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';

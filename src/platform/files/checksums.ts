@@ -1,6 +1,6 @@
 /**
- * Writes and verifies a directory's SHA256SUMS file, in the format of `sha256sum --check`. A backup keeps one beside each node's keys: they
- * are encrypted, so nothing else can detect damage without the passphrase, or tell damage from a wrong passphrase.
+ * Writes and verifies a directory's SHA256SUMS file, in the format of `sha256sum --check`. A backup keeps such a file beside each node's
+ * keys. The keys are encrypted, so nothing else can detect damage without the passphrase, or tell damage from a wrong passphrase.
  */
 
 import { readFileSync } from 'node:fs';

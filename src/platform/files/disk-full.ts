@@ -1,4 +1,4 @@
-/** Recognises a full volume in the errors of the system and of the database engines. */
+/** Recognises the errors with which the operating system and the database engines report a full disk. */
 
 import { codeOf, messageOf } from '#base/thrown.js';
 

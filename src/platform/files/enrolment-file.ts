@@ -1,6 +1,6 @@
 /**
- * The one file that the operator hands to a new TSA (docs/reference/formats.md, "Enrolment file"). `taactl client enrol` writes it, and
- * the SDK reads it. It is JSON, so that a client in another language can take it apart, and it holds no secret.
+ * The one file that the operator hands to a new TSA (docs/reference/formats.md, "Enrolment file"). `taactl client enrol` writes it, and the
+ * SDK reads it. The file holds no secret. It is JSON, so that a client in another language can parse it.
  */
 
 import { fromBase64, toBase64 } from '#base/base64.js';

@@ -1,11 +1,12 @@
 /**
  * Lets a service read files in the background, one at a time, so that a mount that hangs cannot stop the service.
  *
- * A read that hangs keeps one of the four threads that Node has for all files and for DNS, and no timeout frees that thread. So a lane
- * starts no further read until the hung read has returned. Nobody waits that long: the lane's reads fail meanwhile.
+ * A read that hangs keeps one of the four threads that Node has for all files and for DNS, and no timeout frees that thread. So a *read
+ * lane*, the queue of such reads, starts no further read until the hung read has returned. Callers do not wait that long: their reads fail
+ * meanwhile.
  *
- * A sound file gets no answer either while other work holds all four threads, such as the writes to a frozen disk. So the lane blames a file
- * only if a later job that touches no file has returned. The threads take their jobs in order, so the read has then reached its file.
+ * The read of a sound file also stalls while other work holds all four threads, such as the writes to a frozen disk. So the lane blames a
+ * file only if a later job that touches no file has returned. The threads take their jobs in order, so the read has then reached its file.
  */
 
 import { randomFill } from 'node:crypto';

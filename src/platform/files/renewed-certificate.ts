@@ -1,4 +1,7 @@
-/** The certificate that a node, a person or a TSA has fetched into its state directory. The configured file is never changed. */
+/**
+ * Stores and loads the renewed TLS certificate that a node, a person or a TSA has fetched. The renewal is kept in the holder's state
+ * directory, and the certificate file that the configuration names is never changed.
+ */
 
 import { X509Certificate } from 'node:crypto';
 import { dirname } from 'node:path';

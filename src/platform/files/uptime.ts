@@ -1,4 +1,4 @@
-/** The time since boot, which runs on while the host is suspended. */
+/** Reads the host's time since boot, which keeps counting while the host is suspended. */
 
 import { openSync, readSync } from 'node:fs';
 import { platform } from 'node:os';

@@ -1,4 +1,4 @@
-/** The host's wall clock (CLOCK_REALTIME) against its monotonic clock, for nodes and for the SDK. */
+/** Reads the host's wall clock (CLOCK_REALTIME), and measures its offset from the monotonic clock, for nodes and for the SDK. */
 
 /** CLOCK_REALTIME truncated to a millisecond, as POSIX nanoseconds. */
 export function readWall(): bigint {

@@ -1,4 +1,4 @@
-/** The shells of Windows pass `*.pdf` on as it is, and leave it to each program to find the files. */
+/** Expands wildcards such as `*.pdf` in a command's arguments, because the shells of Windows leave that to each program. */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * Decodes text that people wrote and others will read, such as a notice or a list. No encoding is guessed, because most texts in one legacy
- * encoding are valid in another: `TSA’s` in Windows-1252 is `TSA痴` in Shift_JIS. Keys and passwords never come here.
+ * encoding are valid in another: `TSA’s` in Windows-1252 is `TSA痴` in Shift_JIS. Keys and passwords are not decoded by this module.
  */
 
 import { isUtf8 } from 'node:buffer';

@@ -1,4 +1,7 @@
-/** The error for an unreadable or ambiguous value: what is wrong with it, and what to write instead. */
+/**
+ * The error for a date, duration or other value that a person wrote unreadably or ambiguously. Its message says what is wrong, and what to
+ * write instead.
+ */
 export class WrittenValueError extends Error {
   override readonly name = 'WrittenValueError';
   readonly code = 'VALUE_INVALID';

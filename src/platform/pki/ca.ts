@@ -2,7 +2,7 @@
  * The cluster's certificate authority: one self-signed root that issues every certificate directly. Names and validity are decided here,
  * never taken from a request.
  *
- * Every certificate names one identity and one purpose, is valid only while its issuer is, and holds a key from the allow-list.
+ * Every certificate names one identity and one purpose, is valid only while its issuer is, and holds a key of an approved algorithm.
  */
 
 import { randomBytes, X509Certificate } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * The encoding of certificates (RFC 5280). The bytes to be signed and the assembly with the signature are separate steps, so that the
- * key can be anywhere.
+ * Encodes X.509 certificates (RFC 5280). Building the bytes to be signed and adding the signature are separate steps, so that the signing
+ * key can be anywhere, such as in an HSM.
  */
 
 import { allowList, requireAllowed } from '#base/allow-list.js';

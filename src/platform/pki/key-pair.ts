@@ -1,6 +1,7 @@
 /**
  * Checks the TLS certificates that an outside CA issues and people install as files: the certificate of the agent's gate, and the client
- * certificates for SignServer and for `tsaAccess`. The certificates of the TAA's own CA follow evidence/certificate-expiry.ts instead.
+ * certificates for SignServer and for the TSAs that nodes audit by token (`tsaAccess`). The certificates of the TAA's own CA follow
+ * evidence/certificate-expiry.ts instead.
  */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
- * Import of PKCS#12 files (RFC 7292), as commercial authorities and browsers hand out keys. Read only: node-forge writes
- * an HMAC-SHA-1 MAC. The container is decoded by node-forge; the key and the certificates come out as DER and are
- * judged by our own readers, like any others.
+ * Imports PKCS#12 files (RFC 7292), the form in which commercial certificate authorities and browsers hand out keys. Such files are never
+ * written, because node-forge would protect them with HMAC-SHA-1. node-forge decodes the container; the key and the certificates come out as
+ * DER, and the project's own parsers check them like any others.
  */
 
 import { createHmac, createPrivateKey, type KeyObject } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Secrets other than private keys at rest, as strongly protected as those, in the format of `openssl enc -aes-256-cbc -pbkdf2 -iter 600000`. */
+/** Encrypts stored secrets other than private keys, as strongly as private keys, in the format of `openssl enc -aes-256-cbc -pbkdf2 -iter 600000`. */
 
 import { createCipheriv, createDecipheriv, pbkdf2, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';

@@ -1,7 +1,7 @@
 /**
- * Decides whether a renewed TLS pair takes over from the pair in use, for the agent's gate, for SignServer and for `tsaAccess`. A renewal
- * with the wrong file must not replace a pair that works. The caller supplies the time, and asks again at each poll, because a pair that
- * begins tomorrow is right tomorrow.
+ * Decides whether a renewed *pair* of TLS certificate and key takes over from the pair in use, for the agent's gate, for SignServer and for
+ * `tsaAccess`. A renewal with the wrong file must not replace a pair that works. The caller supplies the time, and asks again at each poll,
+ * because a pair that is not valid yet may become valid later.
  */
 
 import type { PosixSeconds } from '#base/calendar.js';

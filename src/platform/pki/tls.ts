@@ -1,6 +1,6 @@
 /**
- * Mutual TLS for gRPC and plain listeners, as the allow-list requires: TLS 1.3, AES-GCM, and on both sides P-256 or P-384 and a certificate
- * from the cluster's root. Sessions are not resumed, so every connection is verified anew.
+ * Mutual TLS for gRPC and other listeners, with the approved algorithms only: TLS 1.3, AES-GCM, and on both sides P-256 or P-384 and a
+ * certificate from the cluster's root. Sessions are not resumed, so every connection is verified anew.
  */
 
 import { constants } from 'node:crypto';

@@ -1,4 +1,7 @@
-/** When people are warned of the end of a certificate that ./key-pair.ts has read. The caller supplies the time. */
+/**
+ * Decides when to warn that a TLS certificate from an outside CA (./key-pair.ts) is about to expire, and words the warning. The caller
+ * supplies the time.
+ */
 
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import { DAY_S } from '#base/time/types.js';

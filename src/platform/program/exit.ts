@@ -1,4 +1,4 @@
-/** Ends a process that reads files in the background. `process.exit` waits for every read, and so for ever while a mount hangs. */
+/** Ends a process that reads files in the background. `process.exit` waits for every pending read, so it would never finish while a mount hangs. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { readLanes } from '../files/read-lane.js';

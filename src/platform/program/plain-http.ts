@@ -1,4 +1,4 @@
-/** An `https` URL of a server that speaks plain HTTP. */
+/** Recognises and explains the error that occurs when an `https` URL names a server that speaks only plain HTTP. */
 
 import { NO_TLS_RECORD } from '../wire/rpc-error.js';
 

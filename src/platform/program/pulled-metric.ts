@@ -1,4 +1,4 @@
-/** Types and helpers for metrics that are read from a snapshot at each scrape. */
+/** Types and helpers for Prometheus metrics whose values are read from a snapshot of the program's state at each scrape. */
 
 export const seconds = (ns: bigint): number => Number(ns) / 1e9;
 export const flag = (value: boolean): number => (value ? 1 : 0);

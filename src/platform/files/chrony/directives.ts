@@ -1,6 +1,6 @@
 /**
- * Parses the chrony directives that say how chronyd may move the host's clock: its maximum slew rate, which also affects the monotonic
- * clock that we measure with, its step at a start, and its leap-second mode. Never throws: other lines are skipped.
+ * Parses the chrony directives that say how chronyd may move the host's clock: the maximum slew rate, the step at start-up, and the
+ * leap-second mode. The slew rate also affects the monotonic clock, on which measurements rely. Never throws: other lines are skipped.
  */
 
 /** chrony's own default, 83,333.333 ppm: far beyond any rate error that a useful bound could allow for. */

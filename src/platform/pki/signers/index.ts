@@ -1,7 +1,7 @@
 /**
- * Signing keys, wherever they are kept. A *location* is an RFC 7512 URI (`pkcs11:…`) or the path of a file. The file holds a private key
- * (./file), or a reference to a key on a token (./pkcs11). All calls are synchronous, for commands; a running node must never wait for a
- * token, and uses ./pkcs11/connection.ts.
+ * Gives access to signing keys, whether they are in files or on PKCS#11 tokens. A key's *location* is an RFC 7512 URI (`pkcs11:…`) or the
+ * path of a file. The file holds a private key (./file), or a reference to a key on a token (./pkcs11). All calls are synchronous, for
+ * commands; a running node must never wait for a token, and uses ./pkcs11/connection.ts.
  *
  * Every function throws KeyFileError, KeyProtectionError or TokenError, each with a remedy.
  */

@@ -1,4 +1,4 @@
-/** What every kind of signer offers: a key that signs, and the facts about where it is kept. */
+/** The interface that keys in files and keys on PKCS#11 tokens share: signing, and facts about where the key is kept. */
 
 import type { SynchronousSigner } from '../signer.js';
 

@@ -1,4 +1,4 @@
-/** Keys in PKCS#8 files. */
+/** Opens, replaces and destroys signing keys that are kept in PKCS#8 files. */
 
 import { fchownSync, fstatSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';

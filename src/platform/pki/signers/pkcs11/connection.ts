@@ -1,6 +1,6 @@
 /**
- * The connection of a running node to one token. Its signer process is started with the first request, started again after it has died,
- * and killed if it hangs. Nothing here ever blocks the caller's thread.
+ * The connection of a running node to one PKCS#11 token, through a child process (./signer-process.ts). That process is started with the
+ * first request, restarted after it has died, and killed if it hangs. Nothing here ever blocks the caller's thread.
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
  * The C interface of PKCS#11 (Cryptoki 2.40, with the Edwards curves of 3.0), as far as signing keys need it. This is the only file that
- * uses koffi, and only the signer process loads it.
+ * uses the FFI library koffi, and only ./signer-process.ts loads this file.
  */
 
 import koffi from 'koffi';

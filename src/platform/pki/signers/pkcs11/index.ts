@@ -1,4 +1,7 @@
-/** Keys on a PKCS#11 token, for commands: each operation runs in a signer process of its own, and the caller waits. All throw TokenError. */
+/**
+ * Operations on the keys of a PKCS#11 token, for command-line programs. Each operation runs in a child process of its own while the caller
+ * waits, and throws TokenError if it fails.
+ */
 
 import { spawnSync } from 'node:child_process';
 import type { KeyObject } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * Logging in to a token, in the signer process. A token locks itself after a few wrong PINs, so a PIN that it has rejected is never
- * offered to it again: not by this process, and for a service not after a restart either.
+ * Logs in to a PKCS#11 token, within ./signer-process.ts. A token locks itself after a few wrong PINs, so a rejected PIN is never tried
+ * again by this process. A service also remembers the rejection across restarts.
  */
 
 import { pbkdf2Sync } from 'node:crypto';

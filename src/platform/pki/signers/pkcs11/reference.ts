@@ -1,7 +1,7 @@
 /**
- * A key reference: a file in the place of a key file, with the URI of a key on a token and its public key. Whatever works on a key
- * directory therefore works with tokens, and a node knows its keys while the token is away. The file holds no secret, but it names a
- * library to load, so it must be as private as a key file.
+ * Reads and writes a *key reference*: a file that takes the place of a key file, and holds the URI of a key on a PKCS#11 token and the
+ * public key. All code that works on a key directory therefore works with tokens too, and a node knows its public keys while the token is
+ * unreachable. The file holds no secret, but it names a library to load, so it must be as private as a key file.
  */
 
 import { dirname } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * The signer process: the only place where a vendor's PKCS#11 library runs, so that one which hangs or crashes takes nothing else along.
- * It serves one token, one request at a time (./protocol.ts), and ends when its standard input does.
+ * The *signer process*: the only place where a vendor's PKCS#11 library runs, so that a library which hangs or crashes cannot bring down a
+ * node or a command. The process serves one PKCS#11 token, one request at a time (./protocol.ts), and ends when its standard input is
+ * closed.
  */
 
 import { readSync, writeSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Keys as objects on a token, in the signer process: finding, generating, importing and destroying them, and signing with them. */
+/** Finds, generates, imports and destroys the keys on a PKCS#11 token, and signs with those keys. This code runs in ./signer-process.ts. */
 
 import { createHash, createPublicKey, randomBytes, X509Certificate, type webcrypto } from 'node:crypto';
 import { equalBytes } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Tries everything that roots and nodes ask of a token, with throw-away keys that are removed again. */
+/** Tests whether a PKCS#11 token supports every operation that the root CA and the nodes need. The test uses temporary keys, and removes them again. */
 
 import { randomBytes } from 'node:crypto';
 import { generateKey, type KeyKind } from '../../signer.js';

@@ -1,4 +1,4 @@
-/** PKCS#11 URIs (RFC 7512): which key on which token, through which library, and where its PIN is. */
+/** Parses and writes PKCS#11 URIs (RFC 7512), which name a key, its PKCS#11 token, the library to load, and where the token's PIN is kept. */
 
 import { isAbsolute, resolve } from 'node:path';
 import { TokenError } from './errors.js';
