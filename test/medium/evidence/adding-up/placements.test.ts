@@ -31,9 +31,9 @@ const OWN_PERIOD = { from: april(10), until: april(13) };
 
 const isOn = (time: TaiNs, day: number): boolean => time >= april(day) && time < april(day + 1);
 
-const judge: Judge = async (token) => {
+const judge: Judge = async (token, bytes) => {
   if (isOn(token.time, days.selfMade) || isOn(token.time, days.ownSelfMade)) return null;
-  const verdict = await trustingJudge(token);
+  const verdict = await trustingJudge(token, bytes);
   const isDoubted = isOn(token.time, days.ownDoubted) || isOn(token.time, days.doubted);
   return verdict !== null && isDoubted ? { ...verdict, answer: 'inDoubt' } : verdict;
 };
