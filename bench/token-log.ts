@@ -17,13 +17,13 @@ import { optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
 import { rounded } from './support/statistics.js';
 import { startCluster } from './support/taa-target.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { TILE_WIDTH } from '#audit/tiles.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { treeOf } from '../test/support/node/store/aged-ledger.js';
 import { MAX_LIST_HASHES } from '#evidence/token-lists.js';
 import { registerUnit } from './support/production.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const USAGE = '--rate 5000, --seconds 60, --dir /var/tmp';
 const BATCH_MS = 20;
@@ -129,7 +129,7 @@ async function measure(cluster: LabCluster, tsa: TsaClient, rate: number, second
  */
 async function ledgerUsage(cluster: LabCluster) {
   const [node = ''] = cluster.names;
-  const log = new LogReader(cluster.operator);
+  const log = openLog(cluster.operator);
   const size = await log.size();
   let tokensInTree = 0;
   for await (const { leaf } of log.leaves(0, size - (size % TILE_WIDTH)))

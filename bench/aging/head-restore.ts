@@ -7,8 +7,6 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
-import { TILE_WIDTH } from '#audit/tiles.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { LabCluster, type RegisteredClient } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { LostSites, SURVIVOR } from '../../test/support/cluster/lost-sites.js';
@@ -23,6 +21,7 @@ import { numbersOf, optionError, optionsOf, positive } from '../support/options.
 import { print } from '../support/print.js';
 import { serveRepository } from '../../test/support/node/runtime/restic-server.js';
 import { median, rounded } from '../support/statistics.js';
+import { Connection } from '#operations/cluster-client/connection.js';
 
 const USAGE = '--audits 20000,200000, --day 14400 (audits; those of ten TSAs), --rounds 3, --dir /var/tmp';
 /** By default a node keeps a snapshot every ten minutes, and a backup holds the entries since. */
@@ -157,9 +156,10 @@ async function measure(lost: Awaited<ReturnType<typeof growAndLose>>, round: num
 
 /** The indexes that `taactl`, which runs in this process, asks the nodes for, whether they have the records or not. */
 async function recordsRequested(work: () => Promise<unknown>): Promise<readonly number[]> {
-  const page = mock.method(LogReader.prototype, 'page');
-  await work().finally(() => page.mock.restore());
-  return page.mock.calls.flatMap(({ arguments: [start, count] }) =>
-    Array.from({ length: Math.min(count, TILE_WIDTH) }, (_, n) => start + n),
-  );
+  const call = mock.method(Connection.prototype, 'call');
+  await work().finally(() => call.mock.restore());
+  const requests = call.mock.calls
+    .filter(({ arguments: [method] }) => method === 'GetEntries')
+    .map(({ arguments: [, request] }) => request as { start: number; count: number });
+  return requests.flatMap(({ start, count }) => Array.from({ length: count }, (_, n) => start + n));
 }

@@ -8,7 +8,8 @@ import { prepareUnitsChange } from '#operations/operator/units.js';
 import { encodePem } from '#platform/pki/pem.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchClients } from '#operations/cluster-client/answers.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { TIMEOUT_MS } from '../../test/support/cluster/until.js';
 import { registerMany } from '../../test/support/crowd/crowd.js';
 import { stampAtCluster } from './documents.js';
@@ -51,10 +52,11 @@ export async function listTsas(trial: Trial, count: number): Promise<Cost> {
 /** Without a flag, the command reads every list of units in the log, to learn whether the key is new. */
 export async function addUnit(trial: Trial, earlierUnits: number): Promise<Cost> {
   const cluster = await trial.cluster();
-  const log = new LogReader(cluster.operator);
+  const log = openLog(cluster.operator);
   const countUnits = async (): Promise<number> => {
     const end = await log.size();
-    return (await log.find({ filter: { type: 'units' }, start: 0, end, limit: end, newest: false })).length;
+    return (await findRecords(log, { filter: { type: 'units' }, start: 0, end, limit: end, newest: false }))
+      .length;
   };
   const findRecorder = async () => (await clientsOf(trial)).find(hasEverRecorded);
   const device = (await findRecorder())?.device ?? (await stampAtCluster(trial, trial.folder, 1, 'tsa-1'));

@@ -9,7 +9,8 @@ import { equalBytes, hexOf } from '#base/bytes.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { withLiftingAdvice } from '#operations/operator/orders/lifting-orders.js';
 import { submitSigned, type CommittedOrder } from '#operations/operator/submit-order.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -90,10 +91,10 @@ async function findRecord(
   connection: Connection,
   { signed, logSize }: ConfirmedOrder,
 ): Promise<number | null> {
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const end = await log.size();
   const filter = { person: signed.signer };
-  const records = await log.find({
+  const records = await findRecords(log, {
     filter,
     start: logSize,
     end,

@@ -5,7 +5,6 @@
 
 import { recordAs } from '#state-machine/records/index.js';
 import type { Narration } from '#console/view/lab/api.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { posixNsFromTai, taiFromPosixNs } from '#base/time/leap-table.js';
 import { beginningOf, formatMonth, monthAt } from '#base/time/month.js';
 import { NS_PER_S, SECONDS_PER_DAY } from '#base/time/types.js';
@@ -17,6 +16,8 @@ import type { Laboratory } from './laboratory.js';
 import { listOf } from './messages.js';
 import { certificateSince, recordsIn, type LabObservation } from './watching/observation.js';
 import { pollUntil, waitForArrival, type SkipMonitor } from './skipped-time/time-skip.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 /** Reports are due within the first minute of their day, and tokens are made until the nodes have stopped. */
 const MARGIN_S = 120n;
@@ -88,7 +89,7 @@ async function confirmersOf(
 ): Promise<readonly string[]> {
   const { subscriber, month, start, end } = wanted;
   const query = { filter: { type: 'reportConfirmed' }, start, end, limit: 256, newest: false };
-  return (await new LogReader(cluster.operator).find(query)).flatMap(({ leaf }) => {
+  return (await findRecords(openLog(cluster.operator), query)).flatMap(({ leaf }) => {
     const record = recordAs('reportConfirmed', recordOf(leaf));
     return record?.subscriber === subscriber && record.month === month ? (record.node ?? []) : [];
   });

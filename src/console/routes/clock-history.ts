@@ -2,14 +2,14 @@
 
 import { fetchStandingTimes, type StandingTimes } from '#operations/operator/standing-times.js';
 import { clockFactsOf, type ClockHistoryFact } from '#operations/auditor/clock-charts/history.js';
-import { firstAt } from '#operations/auditor/evidence/receipt.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import type { RequestFields } from '../route.js';
 import type { ClockEvent, ClockHistory, ClockPoint } from '../view/clocks/api.js';
 import { MINUTE, type Window } from '../view/window.js';
 import { label, posixMs } from './instants.js';
 import { nodeNames, survey } from '#operations/cluster-client/survey.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, trendOf } from './trend.js';
 
 /** The most reference comparisons that are fetched individually. */
@@ -26,12 +26,12 @@ export async function readClockHistory(
   const found = await survey(connection);
   const { period, now } = periodOf(query, found);
   const grid = gridOf(period, 5 * MINUTE);
-  const reader = new LogReader(connection);
+  const reader = openLog(connection);
   const size = await reader.size();
-  const start = await firstAt(reader, grid.from, size);
-  const end = period.to === now ? size : await firstAt(reader, grid.to, size);
+  const start = await reader.firstAt(grid.from, size);
+  const end = period.to === now ? size : await reader.firstAt(grid.to, size);
   const newest = async (type: string, node: string, limit: number): Promise<readonly ClockHistoryFact[]> => {
-    const records = await reader.find({ filter: { type, node }, start, end, limit, newest: true });
+    const records = await findRecords(reader, { filter: { type, node }, start, end, limit, newest: true });
     return records.flatMap(({ index, leaf }) => clockFactsOf(index, leaf));
   };
   const isShown = ({ at }: { readonly at: number }): boolean => period.from <= at && at <= period.to;

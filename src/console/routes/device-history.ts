@@ -3,7 +3,6 @@
 import { doubtsOfAudit, instantOf, reasonOf, resultOf } from '#reporting/history/audit-row.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { listDoubts } from '#operations/cluster-client/doubts.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { fetchStandingTimes } from '#operations/operator/standing-times.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { commonOf } from '#state-machine/records/index.js';
@@ -20,6 +19,8 @@ import { findLapses } from './lapses.js';
 import { readLatestAudits } from './latest-audits.js';
 import { matterOfDoubt } from './matters.js';
 import { survey } from '#operations/cluster-client/survey.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf, type Grid } from './trend.js';
 
 const MOST_ROWS = 12;
@@ -42,8 +43,8 @@ export async function readDeviceHistory(
   const steps = slices.toReversed().flatMap((slice) => slice.steps);
   const newest = await newestAudits(connection, device, slices, false, MOST_EXAMINED);
   const rows = failed ? await newestAudits(connection, device, slices, true, MOST_ROWS) : newest;
-  const end = period.to < now ? await new LogReader(connection).firstAt(grid.to, logSize, device) : null;
-  const stops = await stopsBetween(connection, device, newest.at(-1)?.leaf ?? logSize, end ?? logSize);
+  const end = period.to < now ? await openLog(connection, device).firstAt(grid.to, logSize) : logSize;
+  const stops = await stopsBetween(connection, device, newest.at(-1)?.leaf ?? logSize, end);
   const { lapses, secondsBefore } = findLapses(
     newest.toReversed(),
     stops,
@@ -89,7 +90,7 @@ async function stopsBetween(
   end: number,
 ): Promise<readonly bigint[]> {
   const filter = { device, types: ['stopOrder'] };
-  const records = await new LogReader(connection).find({
+  const records = await findRecords(openLog(connection), {
     filter,
     start,
     end,
@@ -115,7 +116,7 @@ async function newestAudits(
   for (const { steps, to } of slices) {
     const from = beginningOfNewest(steps, failed, wanted - rows.length);
     if (from === null) continue;
-    const audits = await new LogReader(connection).audits({ device, failed, period: { from, to: to - 1n } });
+    const audits = await openLog(connection).audits({ device, failed, period: { from, to: to - 1n } });
     rows.push(...audits.slice(rows.length - wanted).reverse());
   }
   return rows;

@@ -2,7 +2,8 @@
 
 import { readCertificateRecord, readMeasurementRecord } from '#evidence/log/audit-records.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { findRecords, type Log } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import type { PastAuditMessage } from '#platform/wire/past-audits.js';
 import { instantOf } from '#reporting/history/audit-row.js';
 import type { LatestAudits } from '../view/tsas/api.js';
@@ -21,16 +22,22 @@ export async function readLatestAudits(
   logSize: number,
 ): Promise<LatestAudits> {
   const certified = loaded.find(({ end }) => end?.kind === 'certified');
-  if (certified === undefined) return searchLog(new LogReader(connection), device, logSize);
+  if (certified === undefined) return searchLog(openLog(connection), device, logSize);
   const failed = loaded.slice(0, loaded.indexOf(certified)).findLast(({ verdict }) => verdict === 'fail');
   return { certified: label(instantOf(certified)), failingSince: labelOrNull(failed?.recorded) };
 }
 
-async function searchLog(log: LogReader, device: string, end: number): Promise<LatestAudits> {
+async function searchLog(log: Log, device: string, end: number): Promise<LatestAudits> {
   const ofType = (type: string) => ({ device, types: [type] });
-  const [last] = await log.find({ filter: ofType('certificate'), start: 0, end, limit: 1, newest: true });
+  const [last] = await findRecords(log, {
+    filter: ofType('certificate'),
+    start: 0,
+    end,
+    limit: 1,
+    newest: true,
+  });
   const certificate = last === undefined ? null : readCertificateRecord(last.leaf);
-  const later = await log.find({
+  const later = await findRecords(log, {
     filter: ofType('measurement'),
     start: certificate?.measurement ?? 0,
     end,

@@ -8,8 +8,8 @@ import { bytesOf } from '#base/bytes.js';
 import { readSpan } from '#platform/files/written-instant.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { survey } from '#operations/cluster-client/survey.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { firstAt } from '#reporting/reports/scan.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
@@ -48,11 +48,7 @@ async function readFilterOptions(connection: Connection): Promise<FilterOptions>
 }
 
 async function leafAt(connection: Connection, leaf: number): Promise<Uint8Array> {
-  const log = new LogReader(connection);
-  // The tree of a published checkpoint would lack the records of an outage.
-  const [bytes] = connection.isOfSubscriber
-    ? [(await log.inclusionProof(leaf, leaf + 1)).leaf]
-    : await log.page(leaf, 1);
+  const [bytes] = await openLog(connection).page(leaf, 1);
   if (bytes === undefined) throw new Refusal('BEYOND_LOG', `there is no record ${leaf}`);
   return bytes;
 }
@@ -68,7 +64,7 @@ function endOf(text: string): TaiNs | 'unreadable' {
 }
 
 async function find(connection: Connection, query: RequestFields<Filter & { end: number }>) {
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const size = await log.size();
   const until = query.text('until') === '' ? null : endOf(query.text('until'));
   if (until === 'unreadable') return { records: [], older: 0, size, fault: true } as const;
@@ -117,7 +113,7 @@ export const logPage = (genesis: Uint8Array | null): ConsolePage => ({
       return { ...record, bytes: toBase64(bytes), years: catalogue.get(record.type)?.minimumYears ?? null };
     }),
     jsonHandler(proofOf, async (query, { connection }) => {
-      const log = new LogReader(connection);
+      const log = openLog(connection);
       // A cluster that can publish answers with a checkpoint of all its records. Waiting for this leaf would outlast every deadline in an outage.
       const { note, size, members } = await log.checkpoint();
       if (size <= query.number('leaf'))
@@ -132,7 +128,7 @@ export const logPage = (genesis: Uint8Array | null): ConsolePage => ({
       };
     }),
     fileHandler(proofFile, async (query, { connection }) => {
-      const { text } = await proveLeaf(new LogReader(connection), query.number('leaf'), null);
+      const { text } = await proveLeaf(openLog(connection), query.number('leaf'), null);
       return { name: `leaf-${query.number('leaf')}.proof`, bytes: bytesOf(text) };
     }),
   ],

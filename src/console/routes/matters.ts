@@ -4,7 +4,6 @@ import { viewRecord, type RecordView } from '#operations/auditor/record-view.js'
 import { NO_STANDING_TIMES, type StandingTimes } from '#operations/operator/standing-times.js';
 import { causeCodeOf, concernTitle, DEVICE_STOP } from '#state-machine/concerns/titles.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { fromHistory, LogReader } from '#operations/cluster-client/log-reader.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { EVERYBODY } from '#state-machine/register/entry.js';
@@ -16,6 +15,8 @@ import type { Bilingual } from '../view/language.js';
 import type { Matter } from '../view/matters.js';
 import { label } from './instants.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
+import { findRecords, nullIfCatchingUp, type Log } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 /** The names of devices by their ids. */
 export type DeviceNames = ReadonlyMap<string, string>;
@@ -159,10 +160,11 @@ export async function matterOfIncident(
 
 /** Null while the stop at that leaf is in force, or if the node cannot search its log yet. */
 async function findReleaseTime(connection: Connection, device: string, stop: number): Promise<bigint | null> {
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const filter = { type: 'stopRelease', device };
   const end = await log.size();
-  const found = await fromHistory(() => log.find({ filter, start: stop, end, limit: 1, newest: false }));
+  const search = { filter, start: stop, end, limit: 1, newest: false };
+  const found = await findRecords(log, search).catch(nullIfCatchingUp);
   const [first] = found ?? [];
   return first === undefined ? null : (recordAs('stopRelease', recordOf(first.leaf))?.time ?? null);
 }
@@ -185,12 +187,12 @@ const origins = new WeakMap<Connection, Map<number, Origin>>();
 async function originOf(connection: Connection, leaf: number): Promise<Origin> {
   const known = origins.get(connection) ?? new Map<number, Origin>();
   origins.set(connection, known);
-  const origin = known.get(leaf) ?? (await readOrigin(new LogReader(connection), leaf));
+  const origin = known.get(leaf) ?? (await readOrigin(openLog(connection), leaf));
   known.set(leaf, origin);
   return origin;
 }
 
-async function readOrigin(log: LogReader, leaf: number): Promise<Origin> {
+async function readOrigin(log: Log, leaf: number): Promise<Origin> {
   const recordAt = async (index: number): Promise<RecordView | null> => {
     const [bytes] = await log.page(index, 1);
     return bytes === undefined ? null : viewRecord(bytes);

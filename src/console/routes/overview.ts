@@ -5,13 +5,11 @@ import { clockFactsOf } from '#operations/auditor/clock-charts/history.js';
 import { listEntries } from '#operations/operator/register/entries.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { listDoubts, type DoubtsOfNode } from '#operations/cluster-client/doubts.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { isLasting, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
 import { withoutProposed } from '#evidence/doubts/proposals.js';
 import type { DoubtWarning } from '#platform/wire/facts/findings.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEntry.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
 import { jumpIn } from '../view/clocks/events.js';
 import { MOST_NAMED } from '#operations/operator/doctor/tsa-names.js';
@@ -36,6 +34,8 @@ import {
 } from './matters.js';
 import { checkService } from '#operations/operator/subscribers/no-service.js';
 import { survey } from '#operations/cluster-client/survey.js';
+import { findRecords, nullIfCatchingUp } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 /** For how long a disruption of a clock is shown. Unit: ns. */
 const DISRUPTION_SHOWN = 86_400_000_000_000n;
@@ -67,7 +67,7 @@ async function readSubscriberFacts(
   clients: readonly Client__Output[],
   now: bigint,
 ): Promise<SubscriberOverviewFacts> {
-  const listed = await connection.call('ListConcerns', {}).catch(nullIfUnable);
+  const listed = await connection.call('ListConcerns', {}).catch(nullIfCatchingUp);
   const retired = new Set(clients.flatMap((client) => (client.retired ? client.device : [])));
   // What keeps a retired TSA out of service lasts for ever, and needs nobody.
   const concerns = listed?.value.concerns
@@ -92,11 +92,11 @@ async function readStaffFacts(
 ): Promise<StaffOverviewFacts> {
   const [limits, orders, interruptions, doubts] = await Promise.all([
     limitsOf(connection),
-    connection.call('ListWaitingOrders', {}).catch(nullIfUnable),
-    connection.call('ListInterruptions', {}).catch(nullIfUnable),
+    connection.call('ListWaitingOrders', {}).catch(nullIfCatchingUp),
+    connection.call('ListInterruptions', {}).catch(nullIfCatchingUp),
     listDoubts(connection),
   ]);
-  const incidents = await incidentsOf(connection).catch(nullIfUnable);
+  const incidents = await incidentsOf(connection).catch(nullIfCatchingUp);
   const asking =
     doubts !== null && doubts.proposed.length > 0 ? await askingForDecision(connection, incidents ?? []) : [];
   const others = incidents?.filter((incident) => !asking.includes(incident)) ?? null;
@@ -109,9 +109,9 @@ async function readStaffFacts(
       interruptions?.value.interruptions.filter(
         ({ inForce, final, scope }) => inForce && !(final && ['device', 'subscriber'].includes(scope)),
       ) ?? [],
-    incidents: others && (await mattersOfIncidents(connection, others, names).catch(nullIfUnable)),
+    incidents: others && (await mattersOfIncidents(connection, others, names).catch(nullIfCatchingUp)),
     ...doubtFactsOf(doubts, asking, names),
-    disruptions: await disruptionsOf(connection, now, logSize).catch(nullIfUnable),
+    disruptions: await disruptionsOf(connection, now, logSize).catch(nullIfCatchingUp),
   };
 }
 
@@ -192,7 +192,7 @@ async function disruptionsOf(
   end: number,
 ): Promise<readonly Disruption[]> {
   const filter = { type: 'clockTransition' };
-  const records = await new LogReader(connection).find({
+  const records = await findRecords(openLog(connection), {
     filter,
     start: 0,
     end,
@@ -209,12 +209,6 @@ async function disruptionsOf(
     });
   const standing = disruptions.length === 0 ? NO_STANDING_TIMES : await fetchStandingTimes(connection);
   return disruptions.map((one) => ({ ...one, isStanding: standing.has(one.time) }));
-}
-
-/** Returns null if the node is still building its index; rethrows other errors. */
-function nullIfUnable(error: unknown): null {
-  if (error instanceof RpcError && error.reason === 'CATCHING_UP') return null;
-  throw error;
 }
 
 function completenessOf(doubts: DoubtsOfNode | null): StaffOverviewFacts['doubts']['known'] {

@@ -4,7 +4,7 @@ import { languages } from '#base/language.js';
 import { clusterSource } from '#operations/auditor/evidence/source.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { clientOf } from '#operations/cluster-client/devices.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { decodeDetails } from '#state-machine/subscribers/details.js';
 import { fileHandler, Refusal, type Handler } from '../route.js';
@@ -34,7 +34,7 @@ async function fetchSubscriberName(connection: Connection, id: string): Promise<
   const details = subscribers.find(({ subscriber }) => subscriber === id)?.details;
   if (details === undefined || details.length === 0) return null;
   try {
-    const { body } = await new LogReader(connection).body(details);
+    const { body } = await openLog(connection).body(details);
     return decodeDetails(body)?.name ?? null;
   } catch (error) {
     if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;

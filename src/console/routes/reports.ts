@@ -17,7 +17,6 @@ import {
   type Notice,
   type Report,
 } from '../view/reports/api.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { formatMonth, parseMonth } from '#base/time/month.js';
 import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
 import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
@@ -36,6 +35,7 @@ import {
   type WantedReport,
 } from '#operations/auditor/reports/own-reports.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const NOTICES = 20;
 
@@ -88,7 +88,7 @@ async function receiptFromLog({ connection }: ClusterAccess, wanted: WantedRepor
   const { leaf, confirmedLeaf, number } = await findReportRecord(reports, wanted);
   if (confirmedLeaf === null)
     throw new Refusal('NOT_FOUND', 'a report has a receipt once a second site has confirmed it');
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const { note, members } = await log.checkpoint(confirmedLeaf + 1);
   const receipt = encodeReportReceipt({
     checkpoint: note,

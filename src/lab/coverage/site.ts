@@ -10,7 +10,7 @@ import { coverageChoices } from '#operations/auditor/coverage/records.js';
 import { versionFor } from '#state-machine/orders/index.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { selectDevice } from '#operations/cluster-client/device-lookup.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { publishCoverage, type PublishedCoverage } from '#operations/procedures/coverage-publication.js';
 import { isListFileName } from '#operations/procedures/list-publication.js';
 import { MINUTE } from '#base/time/types.js';
@@ -83,7 +83,7 @@ export class LabSite {
     } as const;
     const { stateMachineVersion } = (await cluster.retry(() => cluster.status())).value;
     if (stateMachineVersion < versionFor(order)) return;
-    if ((await cluster.retry(() => coverageChoices(new LogReader(operator)))).has(device)) return;
+    if ((await cluster.retry(() => coverageChoices(openLog(operator)))).has(device)) return;
     if (recordingKeys.length > 0) await cluster.order({ ...order, command: 'setListPublication' });
     await cluster.order(order);
     this.outdate();

@@ -2,13 +2,13 @@
 
 import { recordsOfType } from '#operations/auditor/coverage/records.js';
 import type { Narration } from '#console/view/lab/api.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { HOUR, taiNs } from '#base/time/types.js';
 import { dayOf, dueAt, formatDay, MAX_MOMENT } from '#evidence/coverage/statement.js';
 import type { Laboratory } from '../laboratory.js';
 import { certificateSince, recordsIn } from '../watching/observation.js';
 import { SAMPLE_PDF } from '../rfc3161/sample-pdf.js';
 import { pollUntil, waitForArrival, type SkipMonitor } from '../skipped-time/time-skip.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 /** Has no timeout of its own. @throws the signal's reason, or Error if the TSA has not opted in */
 export async function skipUntilCovered(lab: Laboratory, monitor: SkipMonitor): Promise<Narration> {
@@ -33,7 +33,7 @@ export async function skipUntilCovered(lab: Laboratory, monitor: SkipMonitor): P
   await lab.startNodes();
   const arrived = await waitForArrival(lab, arrival, monitor);
   const isRecorded = async (): Promise<boolean> =>
-    (await recordsOfType(new LogReader(cluster.operator), 'coverageRoot', recordsIn(before))).some(
+    (await recordsOfType(openLog(cluster.operator), 'coverageRoot', recordsIn(before))).some(
       ({ fields }) => fields.day >= today,
     );
   await pollUntil(lab, signal, (now) => certificateSince(arrived, now.honest) !== null && isRecorded());

@@ -4,7 +4,6 @@
  * skipped.
  */
 
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import type { LeapEntry, LeapTable } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
@@ -30,6 +29,8 @@ import {
   type SkipMonitor,
 } from '../skipped-time/time-skip.js';
 import { recordAs } from '#state-machine/records/index.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 /** How many seconds before the leap second each attempt skips to. If a busy machine misses one, the next month gets a longer lead. */
 const LEADS_S = [15n, 45n, 135n] as const;
@@ -149,7 +150,7 @@ async function insertedBy(
   after: LabObservation,
 ): Promise<readonly string[]> {
   const range = { start: recordsIn(before), end: recordsIn(after), limit: 256, newest: false };
-  const found = await new LogReader(cluster.operator).find({ filter: { type: 'leapCheck' }, ...range });
+  const found = await findRecords(openLog(cluster.operator), { filter: { type: 'leapCheck' }, ...range });
   return found.flatMap(({ leaf }) => {
     const check = recordAs('leapCheck', recordOf(leaf));
     const node = check?.node;

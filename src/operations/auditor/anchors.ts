@@ -19,7 +19,8 @@ import {
   type StampedCheckpoint,
 } from '#evidence/moment/anchors.js';
 import type { AuditReport } from './audit-report.js';
-import { fetchProvenLeaf, type ProofSource } from './evidence/leaf-proof.js';
+import { fetchProvenLeaf } from './evidence/leaf-proof.js';
+import type { Log } from '../cluster-client/log/log.js';
 
 type Tree = Pick<Checkpoint, 'size' | 'root'>;
 
@@ -64,7 +65,7 @@ export function readAnchorRecord(index: number, leaf: Uint8Array): AnchorRecord 
 export async function judgeAnchoredLog<Report extends AuditReport>(
   report: Report,
   roots: readonly Uint8Array[] | null,
-  withLog: (work: (log: ProofSource) => Promise<AnchorReport>) => Promise<AnchorReport>,
+  withLog: (work: (log: Log) => Promise<AnchorReport>) => Promise<AnchorReport>,
 ): Promise<{ readonly report: Report; readonly found: AnchorReport | null }> {
   if (roots === null || report.verdict !== 'intact') return { report, found: null };
   const found = await withLog((log) => surveyAnchors(log, report.head, report.records.anchors, roots));
@@ -78,7 +79,7 @@ export async function judgeAnchoredLog<Report extends AuditReport>(
  * @throws RpcError; ProofError
  */
 export async function surveyAnchors(
-  log: ProofSource,
+  log: Log,
   head: Tree,
   leaves: readonly number[],
   roots: readonly Uint8Array[],
@@ -120,7 +121,7 @@ function endsTree({ index, leaf, path }: ProvenLeaf, size: number, tree: Tree): 
   return root !== null && equalBytes(root, tree.root);
 }
 
-async function isLateFrom(log: ProofSource, first: number, { tree, time }: Anchor): Promise<boolean> {
+async function isLateFrom(log: Log, first: number, { tree, time }: Anchor): Promise<boolean> {
   for (let index = first; index < tree.size; index++) {
     const recorded = timeOf((await fetchProvenLeaf(log, index, tree)).leaf);
     if (recorded !== null) return time - recorded > ANCHOR_LATE_AFTER_S;

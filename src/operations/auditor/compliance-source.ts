@@ -14,8 +14,9 @@ import { nameOf, selectDevice } from '../cluster-client/device-lookup.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchDocument, fetchSalted } from '../cluster-client/documents.js';
 import { fetchExpiries } from '../operator/renewal/list.js';
-import { LogReader } from '../cluster-client/log-reader.js';
 import { withinRate } from '../cluster-client/retry.js';
+import { findRecords, type Log } from '../cluster-client/log/log.js';
+import { openLog } from '../cluster-client/log/open-log.js';
 import { drillDaysIn } from '#state-machine/register/drills.js';
 import { fetchEntries, type EntryWithTexts } from '../operator/register/entries.js';
 import { historiesIn, withFilingDays } from '#reporting/compliance/core/entry-history.js';
@@ -36,7 +37,7 @@ export const withDeviceNames = (text: string, names: ComplianceSource['deviceNam
   text.replaceAll(/\bd-[\da-f]{16}\b/g, (id) => names.get(id) ?? id);
 
 export async function clusterComplianceSource(connection: Connection): Promise<ComplianceSource> {
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const { clients } = (await connection.call('ListClients', {})).value;
   const facts = await withPublishedPolicy(await fetchFacts(connection, clients), (hash) =>
     withinRate(() => fetchDocument(connection, hash)),
@@ -57,9 +58,9 @@ export async function clusterComplianceSource(connection: Connection): Promise<C
 }
 
 /** Returns a function that searches the log up to its present size. */
-export async function recordFinder(log: LogReader): Promise<FindRecords> {
+export async function recordFinder(log: Log): Promise<FindRecords> {
   const end = await log.size();
-  return (query) => log.find({ ...query, end, newest: query.oldest !== true });
+  return (query) => findRecords(log, { ...query, end, newest: query.oldest !== true });
 }
 
 async function fetchFacts(connection: Connection, clients: readonly Client__Output[]): Promise<ClusterFacts> {
@@ -111,10 +112,11 @@ async function fetchFacts(connection: Connection, clients: readonly Client__Outp
   };
 }
 
-async function fetchEvidence(connection: Connection, log: LogReader): Promise<ExportSource> {
+async function fetchEvidence(connection: Connection, log: Log): Promise<ExportSource> {
   const { documents } = (await connection.call('ListDocuments', {})).value;
   const leaves = new Map(documents.map(({ hash, leafIndex }) => [hexOf(hash), Number(leafIndex)]));
   return {
+    ...log,
     genesis: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
     checkpoint: (size) => withinRate(() => log.checkpoint(size)),
     inclusionProof: (leaf, size) => withinRate(() => log.inclusionProof(leaf, size)),
@@ -130,7 +132,7 @@ export const withFiling = async (
   connection: Connection,
   entries: readonly EntryWithTexts[],
 ): Promise<readonly EntryWithTexts[]> =>
-  withFilingDays(entries, await gather(await recordFinder(new LogReader(connection)), historiesIn));
+  withFilingDays(entries, await gather(await recordFinder(openLog(connection)), historiesIn));
 
 /** Ignores records beyond the copy's last published checkpoint, because nothing in the copy proves them. */
 export async function withCopiedComplianceSource<T>(

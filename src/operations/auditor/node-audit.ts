@@ -35,8 +35,8 @@ import {
   type AuditReport,
 } from './audit-report.js';
 import { KeptCheckpoints, type KeptCheckpoint } from './checks/kept-checkpoints.js';
-import type { LogReader } from '../cluster-client/log-reader.js';
 import { membersOf } from '../cluster-client/checkpoint-members.js';
+import type { Log } from '../cluster-client/log/log.js';
 import type { ProgressCallback } from './progress.js';
 import { RecordChecks } from './checks/record-checks.js';
 import type { Precheck } from './checks/precheck.js';
@@ -44,17 +44,11 @@ import type { StateFile } from './state/file.js';
 import { isPrefix, StateKeeper } from './state/keeper.js';
 import { CheckPool, runAhead } from './threads/pool.js';
 
-/** The calls by which a node's log is read. */
-export type RemoteLog = Pick<
-  LogReader,
-  'checkpoint' | 'leaves' | 'consistencyProof' | 'inclusionProof' | 'body'
->;
-
 export interface NodeAuditOptions {
   readonly genesis: Genesis;
   /** The node whose whole log is downloaded. */
-  readonly primary: { readonly node: string; readonly reader: RemoteLog };
-  readonly others: readonly { readonly node: string; readonly reader: RemoteLog }[];
+  readonly primary: { readonly node: string; readonly reader: Log };
+  readonly others: readonly { readonly node: string; readonly reader: Log }[];
   /** Checkpoints that the auditor has kept from earlier. The log must still contain the tree of each. */
   readonly earlier: readonly KeptCheckpoint[];
   /** The primary node could not prove that it is current. */
@@ -75,7 +69,7 @@ export interface NodeAuditOptions {
 /** The newest checkpoint of another node. */
 interface OtherHead {
   readonly node: string;
-  readonly reader: RemoteLog;
+  readonly reader: Log;
   readonly checkpoint: Checkpoint;
 }
 
@@ -266,7 +260,7 @@ class NodeAudit {
   async #bodyOf(
     hash: string,
     leaf: number,
-    nodes: readonly { readonly node: string; readonly reader: RemoteLog }[],
+    nodes: readonly { readonly node: string; readonly reader: Log }[],
   ): Promise<Uint8Array | null> {
     const named = Buffer.from(hash, 'hex');
     const refusals: string[] = [];
@@ -350,7 +344,7 @@ class NodeAudit {
     }
   }
 
-  async #checkpointOf(node: string, reader: RemoteLog): Promise<Checkpoint | null> {
+  async #checkpointOf(node: string, reader: Log): Promise<Checkpoint | null> {
     const { note, members } = await reader.checkpoint();
     return this.#verifyCheckpoint(`${node}: newest checkpoint`, note, members);
   }
@@ -389,7 +383,7 @@ class NodeAudit {
   }
 }
 
-async function* inBatches(leaves: ReturnType<RemoteLog['leaves']>): AsyncGenerator<readonly Uint8Array[]> {
+async function* inBatches(leaves: ReturnType<Log['leaves']>): AsyncGenerator<readonly Uint8Array[]> {
   const batch: Uint8Array[] = [];
   for await (const { leaf } of leaves) if (batch.push(leaf) === TILE_WIDTH) yield batch.splice(0);
   if (batch.length > 0) yield batch;

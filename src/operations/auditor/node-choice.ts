@@ -3,11 +3,12 @@
 import type { Connection, Endpoint } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';
 import { lacksHistory } from '../cluster-client/history-copies.js';
-import { LogReader } from '../cluster-client/log-reader.js';
+import type { Log } from '../cluster-client/log/log.js';
+import { openLog } from '../cluster-client/log/open-log.js';
 
 interface NodeLog {
   readonly node: string;
-  readonly reader: LogReader;
+  readonly reader: Log;
 }
 
 /**
@@ -21,12 +22,12 @@ export async function chooseNodes(
 ): Promise<{ readonly primary: NodeLog; readonly others: readonly NodeLog[] }> {
   const nodes = (await wholeLogsFirst(connection)).map((endpoint) => ({
     node: endpoint.node,
-    reader: new LogReader(only(endpoint)),
+    reader: openLog(only(endpoint)),
   }));
   if (nodes[0] === undefined) throw usageError('--endpoints names no node');
   // Whoever answers goes to the front of the call order.
   for (const { node } of nodes.toReversed()) connection.preferNode(node);
-  await new LogReader(connection).checkpoint();
+  await openLog(connection).checkpoint();
   const primary = nodes.find(({ node }) => node === connection.inCallOrder()[0]?.endpoint.node) ?? nodes[0];
   return { primary, others: nodes.filter((other) => other !== primary) };
 }

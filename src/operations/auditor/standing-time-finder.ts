@@ -2,7 +2,7 @@
 
 import { recordOf } from '#evidence/log/audit-records.js';
 import { ClockOutages } from '#reporting/history/clock-outages.js';
-import { firstAt, timeAt, type LogSource } from './evidence/receipt.js';
+import { timeAt, type Log } from '../cluster-client/log/log.js';
 
 interface Leaf {
   readonly index: number;
@@ -24,15 +24,15 @@ export class StandingTimeFinder {
 
 /** Reads only the part of a stored log that has the times of these records. @param shown in the order of the log */
 export async function readStandingTimes(
-  log: Pick<LogSource, 'size' | 'leaves'>,
+  log: Log,
   shown: readonly Pick<Leaf, 'index'>[],
 ): Promise<ReadonlySet<bigint>> {
   const [first] = shown;
   const last = shown.at(-1);
   if (first === undefined || last === undefined) return new Set();
   const size = await log.size();
-  const start = await firstAt(log, await timeAt(log, first.index), size);
-  const end = await firstAt(log, (await timeAt(log, last.index)) + 1n, size);
+  const start = await log.firstAt(await timeAt(log, first.index), size);
+  const end = await log.firstAt((await timeAt(log, last.index)) + 1n, size);
   const finder = new StandingTimeFinder();
   // The genesis bears the time at which it was written, which may be later than that of the next records.
   for await (const leaf of log.leaves(Math.min(start, first.index), Math.max(end, last.index + 1)))

@@ -4,7 +4,8 @@ import { builtinLeapTable, parseLeapTable, type LeapTable } from '#base/time/lea
 import { recordOf } from '#evidence/log/audit-records.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from './connection.js';
-import { LogReader } from './log-reader.js';
+import { findRecords } from './log/log.js';
+import { openLog } from './log/open-log.js';
 import { commonOf } from '#state-machine/records/index.js';
 
 /**
@@ -12,8 +13,8 @@ import { commonOf } from '#state-machine/records/index.js';
  * can).
  */
 export async function approvedLeapTable(connection: Connection): Promise<LeapTable> {
-  if (connection.isOfSubscriber) return builtinLeapTable;
-  const log = new LogReader(connection);
+  const log = openLog(connection);
+  if (log.isPartial) return builtinLeapTable;
   try {
     const question = {
       filter: { type: 'leapTable' },
@@ -22,7 +23,7 @@ export async function approvedLeapTable(connection: Connection): Promise<LeapTab
       limit: 1,
       newest: true,
     };
-    const [last] = await log.find(question);
+    const [last] = await findRecords(log, question);
     const hash = last === undefined ? undefined : commonOf(recordOf(last.leaf)).details;
     if (hash === undefined) return builtinLeapTable;
     const approved = parseLeapTable(

@@ -14,8 +14,8 @@ import {
 } from '#evidence/members/membership.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../cluster-client/connection.js';
-import { LogReader } from '../cluster-client/log-reader.js';
 import { membersOf } from '../cluster-client/checkpoint-members.js';
+import { openLog } from '../cluster-client/log/open-log.js';
 
 export interface MembershipChange {
   readonly before: Membership;
@@ -62,7 +62,7 @@ export function missingToAttest(
 async function fetchMembership(connection: Connection): Promise<Membership | null> {
   try {
     const { value } = await connection.call('GetGenesis', {});
-    const { members, note } = await new LogReader(connection).checkpoint();
+    const { members, note } = await openLog(connection).checkpoint();
     const followed = membersOf(
       verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis,
       members,

@@ -13,7 +13,8 @@ import { recordAs } from '#state-machine/records/index.js';
 import { fetchClients, fetchCurrentStatus } from '../cluster-client/answers.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';
-import { LogReader } from '../cluster-client/log-reader.js';
+import { findRecords, type Log } from '../cluster-client/log/log.js';
+import { openLog } from '../cluster-client/log/open-log.js';
 import { isPlainClock } from './plain-clock.js';
 import { canRecord, hasEverRecorded, isRecordingKey, unitKeysOf } from './recording-units.js';
 
@@ -58,7 +59,7 @@ export async function chooseRecording(
   if (isWanted === false || undecided.length === 0) return notRecording;
   if (!hasRecorded && !hasRecordingPeer && !(await isFirstChoice(connected, client))) return notRecording;
 
-  const kinds = await fetchKindsOfKeys(new LogReader(connected.connection));
+  const kinds = await fetchKindsOfKeys(openLog(connected.connection));
   const unseen = undecided.filter((key) => !kinds.has(hexOf(key)));
   const ordinary = undecided.filter((key) => kinds.get(hexOf(key)) === 'ordinary');
   if (unseen.length === 0 || (hasRecorded && canRecord(client))) return { recording: unseen, ordinary };
@@ -80,9 +81,15 @@ async function isFirstChoice({ connection }: ClusterAccess, client: UnitHolder['
 }
 
 /** Each key that a device has ever had, in hexadecimal. Only the log knows the keys of removed units. */
-async function fetchKindsOfKeys(log: LogReader): Promise<ReadonlyMap<string, 'recording' | 'ordinary'>> {
+async function fetchKindsOfKeys(log: Log): Promise<ReadonlyMap<string, 'recording' | 'ordinary'>> {
   const end = await log.size();
-  const found = await log.find({ filter: { type: 'units' }, start: 0, end, limit: end, newest: false });
+  const found = await findRecords(log, {
+    filter: { type: 'units' },
+    start: 0,
+    end,
+    limit: end,
+    newest: false,
+  });
   const changes = found.flatMap(({ leaf }) => recordAs('units', recordOf(leaf)) ?? []);
   const lists = changes.flatMap(({ details }) => details ?? []);
   const kinds = new Map<string, 'recording' | 'ordinary'>();
@@ -96,7 +103,7 @@ async function fetchKindsOfKeys(log: LogReader): Promise<ReadonlyMap<string, 're
 }
 
 /** An erased list names no key. The cluster still remembers its keys, and refuses to make one of them a recording key. */
-async function fetchKeys(log: LogReader, list: Uint8Array): Promise<readonly Uint8Array[]> {
+async function fetchKeys(log: Log, list: Uint8Array): Promise<readonly Uint8Array[]> {
   try {
     return unitKeysOf(decodeUnits((await log.body(list)).body) ?? []);
   } catch (error) {

@@ -5,7 +5,8 @@ import { equalBytes } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import type { ClusterAccess, Connection } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';
-import { LogReader } from '../cluster-client/log-reader.js';
+import { findRecords } from '../cluster-client/log/log.js';
+import { openLog } from '../cluster-client/log/open-log.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { introducesFeature } from '#evidence/features.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -49,12 +50,12 @@ export async function isStolenUnitRecording(
   connection: Connection,
   doubts: readonly Doubt[],
 ): Promise<boolean | null> {
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   try {
     for (const { key, devices } of doubts.filter(({ cause }) => cause === 'unitKey')) {
       const end = await log.size();
       for (const device of devices) {
-        const changes = await log.find({
+        const changes = await findRecords(log, {
           filter: { type: 'units', device },
           start: 0,
           end,
@@ -69,7 +70,7 @@ export async function isStolenUnitRecording(
     if (error instanceof RpcError) return null;
     throw error;
   }
-  return connection.isOfSubscriber ? null : false;
+  return log.isPartial ? null : false;
 }
 
 /**
@@ -81,9 +82,9 @@ export async function requireNewKeys(
   keys: readonly Uint8Array[],
   warn: Warn,
 ): Promise<void> {
-  const log = new LogReader(connected.connection);
+  const log = openLog(connected.connection);
   const find = (type: string, end: number) =>
-    log.find({ filter: { type }, start: 0, end, limit: end, newest: false });
+    findRecords(log, { filter: { type }, start: 0, end, limit: end, newest: false });
   const raises = await find('versionRaised', await log.size());
   const raise = raises.find(({ leaf }) =>
     introducesFeature(recordAs('versionRaised', recordOf(leaf))?.version, 'tokenLog'),

@@ -1,7 +1,7 @@
 /** Reads from the log what the state lacks about keys and wrong clocks after the raise to state machine version 10. */
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
-import { pastAudits } from '../auditor/evidence/history-queries.js';
+import { scanning, WHOLE_LOG } from '../auditor/scanning.js';
 import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
 import type { ClockHistory } from '#evidence/doubts/earlier-versions/clock-history.js';
@@ -10,7 +10,8 @@ import { EarlierClocks, earlierClockRecordTypes } from '#evidence/doubts/earlier
 import { instantIn } from '#evidence/doubts/record-fields.js';
 import type { ClusterOrigin } from '#evidence/doubts/written-times.js';
 import { introducesFeature } from '#evidence/features.js';
-import { recordsAt, recordsOf, type Log, type NumberedRecord } from './past-records.js';
+import { recordsAt, recordsOf, type NumberedRecord } from './past-records.js';
+import type { Log } from '../cluster-client/log/log.js';
 
 /** @returns null if the log was never raised to that version */
 export async function missingClockHistory(
@@ -29,7 +30,7 @@ export async function missingClockHistory(
   );
   const period = { from: 0n, to: (instantIn(raise, 'time') ?? 0n) + DATING_TOLERANCE };
   for (const device of new Set(failing)) {
-    const audits = await pastAudits(log, { device, period, failed: true }, () => undefined);
+    const audits = await scanning(log, WHOLE_LOG).audits({ device, period, failed: true });
     const byToken = audits.filter(({ verdict, unitKey }) => verdict === 'fail' && unitKey !== '');
     records = [...records, ...(await recordsAt(log, byToken))];
   }

@@ -17,7 +17,6 @@ import { fetchClosing, type ClosedCluster } from '../cluster-client/closing.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
 import { fetchDoubtsFile } from '../cluster-client/doubts.js';
-import { LogReader } from '../cluster-client/log-reader.js';
 import { checkPage } from '#verifier/pages/pages.js';
 import { HOUR } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
@@ -44,6 +43,7 @@ import {
 } from './foreign-files.js';
 import { removeWithdrawnFiles, type ConsentSource, type Withdrawals } from './withdrawn-files.js';
 import type { PossiblyOld } from '../cluster-client/possibly-old.js';
+import { openLog } from '../cluster-client/log/open-log.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayReplaceEvidence } from '#evidence/doubts/replacement.js';
 import { explainRefusal } from '#evidence/messages/render.js';
@@ -96,7 +96,7 @@ export async function coverageSourceOf(
   connection: Connection,
   { genesis, genesisFile }: CoverageSite,
 ): Promise<CoverageSource> {
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   return {
     connection,
     log,

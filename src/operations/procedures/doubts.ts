@@ -19,13 +19,14 @@ import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS, periodText } from '../operator/orders/
 import { fetchCurrentStatus, requireVersion, fetchGenesisMembers } from '../cluster-client/answers.js';
 import type { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import { listDoubts } from '../cluster-client/doubts.js';
+import { nullIfCatchingUp } from '../cluster-client/log/log.js';
+import { openLog } from '../cluster-client/log/open-log.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { MAX_ENTERED } from '#state-machine/orders/enter-doubts.js';
 import { encode } from '#base/cbor.js';
 import { MAX_STATEMENT } from '#evidence/orders.js';
-import { fromHistory, LogReader } from '../cluster-client/log-reader.js';
 import { findTheftStart, startFields, type TheftStart } from './theft-start.js';
 
 /**
@@ -36,11 +37,12 @@ export async function fetchDoubtsInLog(
   connection: Connection,
   onScan: () => void,
 ): Promise<{ readonly found: DoubtsInLog; readonly size: number }> {
+  const { scanning, WHOLE_LOG } = await import('../auditor/scanning.js');
   const { doubtsFromLog } = await import('../auditor/evidence/doubts-from-log.js');
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const size = await log.size();
   const first = await fetchGenesisMembers(connection);
-  return { found: await doubtsFromLog(log, size, first, onScan), size };
+  return { found: await doubtsFromLog(scanning(log, WHOLE_LOG, onScan), size, first), size };
 }
 
 export interface DoubtListing {
@@ -70,11 +72,11 @@ export async function fetchDoubtListing(
     lacksClockHistory = false,
   } = (await listDoubts(connection)) ?? {};
   const inState = [...withoutProposed(doubts), ...proposed];
-  if (connection.isOfSubscriber || inState.some(({ id }) => id === wanted)) {
+  if (openLog(connection).isPartial || inState.some(({ id }) => id === wanted)) {
     const note = 'There may be earlier doubts that the TAA has not entered yet. Ask its operator.';
     return { doubts: inState, missing: [], proposed, note: complete ? null : note };
   }
-  const { found } = (await fromHistory(() => fetchDoubtsInLog(connection, onScan))) ?? {};
+  const { found } = (await fetchDoubtsInLog(connection, onScan).catch(nullIfCatchingUp)) ?? {};
   if (found === undefined) {
     const note = 'No node has the old records, which may show further doubts. Run taactl doctor.';
     return {
@@ -151,7 +153,7 @@ export async function prepareCorrection(
   const start =
     doubt.key === null || change.since === undefined
       ? null
-      : await findTheftStart(new LogReader(connected.connection), change.since);
+      : await findTheftStart(openLog(connected.connection), change.since);
   const { since = doubt.since } = start ?? change;
   // One end is then a true time, and the other a time that the wrong clock wrote.
   const isMixed =
@@ -221,7 +223,7 @@ export async function prepareEntering(
   const { missingClockHistory } = await import('./clock-history.js');
   const file = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
   const { genesis } = verifyGenesis(file, nodeVerifier);
-  return orderToEnter(found, size, await missingClockHistory(new LogReader(connection), found, genesis));
+  return orderToEnter(found, size, await missingClockHistory(openLog(connection), found, genesis));
 }
 
 /** Bytes available for doubts; the rest of the statement is reserved for its envelope. */

@@ -3,7 +3,6 @@
  * put only the reported period of a `tokenFault` in doubt, and nothing for withheld tokens.
  */
 
-import { pastAudits } from '../auditor/evidence/history-queries.js';
 import type { CborMap } from '#base/cbor.js';
 import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 import { wrongClockOfFault, wrongClockOfWithheld } from '#state-machine/unchecked-devices.js';
@@ -15,7 +14,9 @@ import type { ClusterOrigin, UnitClock } from '#evidence/doubts/written-times.js
 import { firstVersionWith } from '#evidence/features.js';
 import { interlockIn } from '#evidence/interlock-report.js';
 import type { EarlierWrongTimes } from './earlier-wrong-times.js';
-import { recordsAt, recordsOf, withFields, type AuditRow, type Log } from './past-records.js';
+import { recordsAt, recordsOf, withFields, type AuditRow } from './past-records.js';
+import type { Log } from '../cluster-client/log/log.js';
+import { scanning, WHOLE_LOG } from '../auditor/scanning.js';
 
 /**
  * Only its record shows whether an audit ends a run, and a TSA may refuse probes for months. So after this many audits, only every such
@@ -38,11 +39,11 @@ export async function timesOfEarlierReports(
     ...(await recordsOf(log, { type: 'wrongTokens', device })),
   ].filter(([leaf]) => leaf < raisedAt);
   if (reports.length === 0) return [];
-  const audits = await pastAudits(
-    log,
-    { device, period: { from: 0n, to: OPEN_END }, failed: false },
-    () => undefined,
-  );
+  const audits = await scanning(log, WHOLE_LOG).audits({
+    device,
+    period: { from: 0n, to: OPEN_END },
+    failed: false,
+  });
   const events = [...reports.map(([leaf, report]) => ({ leaf, report })), ...audits].sort(
     (a, b) => a.leaf - b.leaf,
   );

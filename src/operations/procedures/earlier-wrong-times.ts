@@ -4,12 +4,13 @@
  */
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
-import { pastAudits } from '../auditor/evidence/history-queries.js';
+import { scanning, WHOLE_LOG } from '../auditor/scanning.js';
 import { fieldsOf } from '#state-machine/records/index.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { listDoubts } from '../cluster-client/doubts.js';
-import { LogReader } from '../cluster-client/log-reader.js';
+import type { Log } from '../cluster-client/log/log.js';
+import { openLog } from '../cluster-client/log/open-log.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
 import { concernsDevice, covers, intersects, type Doubt } from '#evidence/doubts/doubt.js';
@@ -19,14 +20,7 @@ import { firstVersionWith, introducesFeature, type Feature } from '#evidence/fea
 import { verifyGenesis } from '#evidence/genesis.js';
 import { unitCertificatesIn } from '#evidence/moment/units.js';
 import { timesOfEarlierReports } from './earlier-reports.js';
-import {
-  recordsAt,
-  recordsOf,
-  withFields,
-  type AuditRow,
-  type Log,
-  type NumberedRecord,
-} from './past-records.js';
+import { recordsAt, recordsOf, withFields, type AuditRow, type NumberedRecord } from './past-records.js';
 
 export interface EarlierWrongTimes {
   readonly device: string;
@@ -49,7 +43,7 @@ export async function fetchEarlierWrongTimes(
   const file = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
   const { doubts = [], proposed = [] } = (await listDoubts(connection)) ?? {};
   return earlierWrongTimes(
-    new LogReader(connection),
+    openLog(connection),
     { byToken: idsOf(true), withLease: idsOf(false) },
     verifyGenesis(file, nodeVerifier).genesis,
     [...doubts, ...proposed],
@@ -66,11 +60,11 @@ export async function earlierWrongTimes(
   const found = { byToken: [] as EarlierWrongTimes[], withLease: [] as EarlierWrongTimes[] };
   const raises = await recordsOf(log, { type: 'versionRaised' });
   const auditsOf = async (device: string, { time }: Raise, failed: boolean) =>
-    await pastAudits(
-      log,
-      { device, period: { from: 0n, to: time + DATING_TOLERANCE }, failed },
-      () => undefined,
-    );
+    await scanning(log, WHOLE_LOG).audits({
+      device,
+      period: { from: 0n, to: time + DATING_TOLERANCE },
+      failed,
+    });
   const unknownOf = (
     runs: readonly EarlierWrongTimes[],
     raise: Raise,

@@ -12,12 +12,12 @@ import { fetchRecord } from '../operator/orders/proposal.js';
 import { type EntryWithTexts, fetchEntry } from '../operator/register/entries.js';
 import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 import type { RecordType } from '#state-machine/records.js';
-import { LogReader } from '../cluster-client/log-reader.js';
-import { firstAt } from '../auditor/evidence/receipt.js';
-import { pastRecords } from '../auditor/evidence/history-queries.js';
 import { usageError } from '../cluster-client/errors.js';
+import { findRecords } from '../cluster-client/log/log.js';
+import { openLog } from '../cluster-client/log/open-log.js';
 import { fetchDoubtsInLog } from './doubts.js';
 import { certificatesInDoubt } from '../auditor/evidence/certificates-in-doubt.js';
+import { scanning, WHOLE_LOG } from '../auditor/scanning.js';
 import { incidentCauseNames, type IncidentCause } from '#state-machine/register/kinds.js';
 
 /** How far before an incident to look: the timeline includes what led up to it, and a clock fault is detected only after some time. */
@@ -138,15 +138,15 @@ const timelineTypes: readonly RecordType[] = [
 
 /** @returns the records in the order of the log, and the types of which there were more than `MAX_PER_TYPE` */
 async function timelineOf(connection: Connection, entry: EntryWithTexts, from: bigint, onScan: () => void) {
-  const log = new LogReader(connection);
+  const log = scanning(openLog(connection), WHOLE_LOG, onScan);
   const size = await log.size();
-  const start = await firstAt(log, from, size);
+  const start = await log.firstAt(from, size);
   const end = entry.closed === null ? size : entry.changed + 1;
   const records: { readonly index: number; readonly leaf: Uint8Array }[] = [];
   const cut: RecordType[] = [];
   for (const type of timelineTypes) {
     const query = { filter: { type }, start, end, limit: MAX_PER_TYPE + 1, newest: false };
-    const found = await pastRecords(log, query, () => type === timelineTypes[0] && onScan());
+    const found = await findRecords(log, query);
     if (found.length > MAX_PER_TYPE) cut.push(type);
     records.push(...found.slice(0, MAX_PER_TYPE));
   }

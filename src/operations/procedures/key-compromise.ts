@@ -69,12 +69,12 @@ export async function prepareTheftStart(
   { connection }: ClusterAccess,
   given: TaiNs | null,
 ): Promise<TheftStart> {
-  const { LogReader } = await import('../cluster-client/log-reader.js');
+  const { openLog } = await import('../cluster-client/log/open-log.js');
   const { clusterTimeTaiNs } = await fetchCurrentStatus(connection);
   // Cluster time stands still between two entries, and this computer's clock may be behind.
   if (given !== null && given > BigInt(clusterTimeTaiNs) && given > taiFromDate(Date.now()))
     throw usageError('--since is in the future');
-  return findTheftStart(new LogReader(connection), given);
+  return findTheftStart(openLog(connection), given);
 }
 
 /**
@@ -205,11 +205,11 @@ async function usesOf(
   spki: Uint8Array,
   holders: KeyHolders,
 ): Promise<KeyUses> {
-  const { keyUsesFromIndex } = await import('../auditor/evidence/doubts-from-log.js');
+  const { keyUsesFromLog } = await import('../auditor/evidence/doubts-from-log.js');
   const { MAX_UNIT_DEVICES } = await import('#state-machine/orders/compromise-key.js');
-  const { LogReader } = await import('../cluster-client/log-reader.js');
-  const log = new LogReader(connection);
-  const found = await keyUsesFromIndex(
+  const { openLog } = await import('../cluster-client/log/open-log.js');
+  const log = openLog(connection);
+  const found = await keyUsesFromLog(
     log,
     await log.size(),
     await fetchGenesisMembers(connection),
@@ -410,11 +410,11 @@ export async function findingsOf(
   spki: Uint8Array,
 ): Promise<KeyFindings | null> {
   const { certificatesInDoubt } = await import('../auditor/evidence/certificates-in-doubt.js');
-  const { doubtsFromIndex } = await import('../auditor/evidence/doubts-from-log.js');
-  const { LogReader } = await import('../cluster-client/log-reader.js');
-  const log = new LogReader(connection);
+  const { doubtsFromLog } = await import('../auditor/evidence/doubts-from-log.js');
+  const { openLog } = await import('../cluster-client/log/open-log.js');
+  const log = openLog(connection);
   const found = await (async () =>
-    doubtsFromIndex(log, await log.size(), await fetchGenesisMembers(connection)))().catch(nullIfRpcError);
+    doubtsFromLog(log, await log.size(), await fetchGenesisMembers(connection)))().catch(nullIfRpcError);
   if (found === null) return null;
   const doubts = found.doubts().filter(({ key }) => key !== null && hexOf(key) === fingerprintOf(spki));
   const unpublished =

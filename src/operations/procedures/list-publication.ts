@@ -5,11 +5,9 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ListAnchors } from '../auditor/evidence/lists/anchored-lists.js';
 import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js';
-import { firstAt, timeAt, type FetchedCheckpoint, type LogSource } from '../auditor/evidence/receipt.js';
 import { listFileOfHour, windowStartAfter } from '../auditor/evidence/lists/token-lists.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
-import type { LogReader } from '../cluster-client/log-reader.js';
 import { writePublicFile } from '#platform/files/atomic-file.js';
 import { HOUR } from '#base/time/types.js';
 import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
@@ -26,6 +24,7 @@ import {
 } from '#evidence/moment/list-file.js';
 import { recordingKeysIn } from '#evidence/token-lists.js';
 import { commonOf } from '#state-machine/records/index.js';
+import { findRecords, timeAt, type Log, type FetchedCheckpoint } from '../cluster-client/log/log.js';
 
 export interface PublishedLists {
   /** The hourly files that this run wrote. */
@@ -53,13 +52,13 @@ export const listFilesOf = async (directory: string, device: string): Promise<re
 
 /** The hourly list files of the log up to one published checkpoint. */
 export class HourlyLists {
-  readonly #log: Pick<LogReader, 'findPage'>;
+  readonly #log: Log;
   readonly #trust: BundleTrust;
   readonly #published: FetchedCheckpoint;
   readonly #anchors: ListAnchors;
   readonly #verifier = cachingVerifier(nodeVerifier);
 
-  constructor(log: LogSource & Pick<LogReader, 'findPage'>, genesis: Genesis, published: FetchedCheckpoint) {
+  constructor(log: Log, genesis: Genesis, published: FetchedCheckpoint) {
     this.#log = log;
     this.#trust = trustOfGenesis(genesis);
     this.#published = published;
@@ -99,7 +98,7 @@ export class HourlyLists {
  * @throws RpcError; ProofError
  */
 export async function publishLists(
-  log: LogReader,
+  log: Log,
   directory: string,
   device: string,
   genesis: Genesis,
@@ -130,20 +129,20 @@ export async function publishLists(
 }
 
 /** The genesis, at leaf 0, bears the time at which it was written. */
-async function firstClusterTime(log: LogReader, size: number): Promise<bigint> {
-  return timeAt(log, Math.max(1, await firstAt(log, 1n, size)));
+async function firstClusterTime(log: Log, size: number): Promise<bigint> {
+  return timeAt(log, Math.max(1, await log.firstAt(1n, size)));
 }
 
 /** When the device got its first recording unit. Each change of its units is followed by a `standing` record. */
-async function recordingSince(log: LogReader, device: string, end: number): Promise<bigint | undefined> {
-  for (const { index } of await log.find({
+async function recordingSince(log: Log, device: string, end: number): Promise<bigint | undefined> {
+  for (const { index } of await findRecords(log, {
     filter: { type: 'units', device },
     start: 0,
     end,
     limit: Infinity,
     newest: false,
   })) {
-    const [deviceState] = await log.find({
+    const [deviceState] = await findRecords(log, {
       filter: { type: 'standing', device },
       start: index,
       end,

@@ -1,12 +1,11 @@
 /** Reads selected records of the log, for the procedures that apply today's rules to earlier findings. */
 
-import { type pastAudits, pastRecords } from '../auditor/evidence/history-queries.js';
 import { decode, encode, type CborMap, type CborObject } from '#base/cbor.js';
-import type { LogReader } from '../cluster-client/log-reader.js';
 import { recordOf } from '#evidence/log/audit-records.js';
+import { findRecords, type Log } from '../cluster-client/log/log.js';
+import { scanning, WHOLE_LOG } from '../auditor/scanning.js';
 
-export type Log = Parameters<typeof pastAudits>[0] & Pick<LogReader, 'body'>;
-export type AuditRow = Awaited<ReturnType<typeof pastAudits>>[number];
+export type AuditRow = Awaited<ReturnType<Log['audits']>>[number];
 export type NumberedRecord = readonly [leaf: number, record: CborMap];
 
 export async function recordsOf(
@@ -14,7 +13,13 @@ export async function recordsOf(
   filter: { readonly type: string; readonly device?: string },
 ): Promise<readonly NumberedRecord[]> {
   const end = await log.size();
-  const found = await pastRecords(log, { filter, start: 0, end, limit: end, newest: false }, () => undefined);
+  const found = await findRecords(scanning(log, WHOLE_LOG), {
+    filter,
+    start: 0,
+    end,
+    limit: end,
+    newest: false,
+  });
   return found.map(({ index, leaf }) => [index, recordOf(leaf) ?? new Map()]);
 }
 

@@ -13,9 +13,8 @@ import { formatUtc } from '#base/time/utc-label.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { commonOf } from '#state-machine/records/index.js';
-import { firstAt } from '../auditor/evidence/receipt.js';
-import type { LogReader } from '../cluster-client/log-reader.js';
 import type { Fields } from '../operator/orders/text.js';
+import type { Log } from '../cluster-client/log/log.js';
 
 export interface TheftStart {
   /** What the person gave; null if the time of the theft is unknown. */
@@ -43,17 +42,15 @@ export function coveringSince(given: TaiNs, first: EntryTime, last: EntryTime): 
   return last.time === 0n ? null : taiNs(last.time);
 }
 
-type SearchedLog = Pick<LogReader, 'size' | 'leaves'>;
-
 /** A report must not wait for a log that cannot be read, so a failed call only makes the result unchecked. */
-export async function findTheftStart(log: SearchedLog, given: TaiNs | null): Promise<TheftStart> {
+export async function findTheftStart(log: Log, given: TaiNs | null): Promise<TheftStart> {
   if (given === null) return { given, since: null, isChecked: true };
   try {
-    const end = await firstAt(log, given + 1n, await log.size());
+    const end = await log.firstAt(given + 1n, await log.size());
     // The genesis, at leaf 0, bears the time at which it was written.
     if (end <= 1) return { given, since: given, isChecked: true };
     const last = await readEntryTime(log, end - 1);
-    const first = await readEntryTime(log, Math.max(1, await firstAt(log, last.time, end)));
+    const first = await readEntryTime(log, Math.max(1, await log.firstAt(last.time, end)));
     return { given, since: coveringSince(given, first, last), isChecked: true };
   } catch (error) {
     if (error instanceof RpcError) return { given, since: given, isChecked: false };
@@ -61,7 +58,7 @@ export async function findTheftStart(log: SearchedLog, given: TaiNs | null): Pro
   }
 }
 
-async function readEntryTime(log: SearchedLog, index: number): Promise<EntryTime> {
+async function readEntryTime(log: Log, index: number): Promise<EntryTime> {
   for await (const { leaf } of log.leaves(index, index + 1)) {
     const { time = 0n, index: entry = 0 } = commonOf(recordOf(leaf));
     return { time, entry };

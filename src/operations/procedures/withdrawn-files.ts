@@ -11,7 +11,7 @@ import { basename, join } from 'node:path';
 import { listChoices, recordsOfType, type Choice } from '../auditor/coverage/records.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
-import type { LogReader } from '../cluster-client/log-reader.js';
+import type { Log } from '../cluster-client/log/log.js';
 import type { VerifiedEvidence } from '#evidence/coverage/file.js';
 import type { Genesis } from '#evidence/genesis.js';
 import { TEMPORARY_SUFFIX } from '#platform/files/atomic-file.js';
@@ -30,7 +30,7 @@ import {
 
 export interface ConsentSource {
   readonly connection: Pick<Connection, 'possiblyOld'>;
-  readonly log: LogReader;
+  readonly log: Log;
   readonly genesis: Genesis;
   readonly clients: readonly Client__Output[];
   /** About coverage statements, by device. */
@@ -152,7 +152,7 @@ async function tsasIn({ clients, genesis }: ConsentSource, directory: string, fi
  * Tuesday, and a recovery on Friday loses Tuesday. The log then ends with the withdrawal, but the files of Thursday are newer.
  */
 async function withdraws(
-  log: LogReader,
+  log: Log,
   choice: Choice | undefined,
   held: VerifiedEvidence | null,
 ): Promise<boolean> {

@@ -11,7 +11,6 @@ import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
-import { SubscriberLogReader } from '#operations/cluster-client/subscriber-log-reader.js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
 import { MAX_SEARCH_LEAVES } from '#rpc/services/own-evidence.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -21,6 +20,8 @@ import { MS, S, START } from '../../support/state-machine/cluster.js';
 import { DAY, instant } from '../../support/evidence/audited-device.js';
 import { answerOf, cluster as pki, type TestServers } from '../../support/rpc/fake-node.js';
 import { keyIn, MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const world = new TwoSubscribers();
 const { device, rivalDevice } = world;
@@ -272,13 +273,13 @@ test.serial('the search of one call by a subscriber is bounded', async (t) => {
     return records(question);
   };
   const question = { filter: { device }, start: 0, end: 3 * MAX_SEARCH_LEAVES, limit: 100 };
-  const reader = new SubscriberLogReader(connection, device);
-  const found = await reader.find({ ...question, newest: true });
+  const reader = openLog(connection, device);
+  const found = await findRecords(reader, { ...question, newest: true });
   t.deepEqual(
     found.map(({ leaf }) => recordOf(leaf)?.get('type')),
     ['standing', 'measurement', 'certificate', 'standing', 'measurement', 'stopOrder', 'standing'],
   );
-  t.deepEqual(await reader.find({ ...question, newest: false }), found);
+  t.deepEqual(await findRecords(reader, { ...question, newest: false }), found);
   // Released programs do not ask for partial pages.
   for (const newest of [true, false]) {
     const { value } = await connection.call('FindEntries', { device, count: 100, newest });
@@ -316,7 +317,7 @@ test.serial(
     story.order({ command: 'releaseClient', device: story.device, reason: 'repaired' });
     story.wait(3n * DAY);
     audit();
-    const own = new SubscriberLogReader((await story.serve(t)).connection, story.device);
+    const own = openLog((await story.serve(t)).connection, story.device);
     const whole = story.log();
     for (const { at } of times.map(instant))
       t.deepEqual(await bracketFromLog(own, story.device, at), await bracketFromLog(whole, story.device, at));

@@ -3,7 +3,6 @@
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { readAnchorRecord, surveyAnchors } from '#operations/auditor/anchors.js';
-import type { ProofSource } from '#operations/auditor/evidence/leaf-proof.js';
 import { anchorRequest } from '#state-machine/anchors.js';
 import { bytesOf, concat } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
@@ -16,6 +15,7 @@ import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { keyedCluster } from '../../support/state-machine/keyed-cluster.js';
 import { TokenAuditedDevice } from '../../support/state-machine/token-device.js';
 import { Story } from '../../support/reporting/compliance/story.js';
+import { memoryLog } from '../../support/operations/memory-log.js';
 
 const service = 'https://outside.example/';
 const outside = createUnit('Outside', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
@@ -39,11 +39,10 @@ function pathOf(index: number, leaves: Leaves): Leaves {
 }
 
 function survey(leaves: Leaves, roots = [outside.root]) {
-  const log: ProofSource = {
-    checkpoint: () => Promise.reject(new Error('not needed')),
+  const log = memoryLog(leaves, {
     inclusionProof: (index, size) =>
       Promise.resolve({ leaf: leaves[index] as Uint8Array, path: pathOf(index, leaves.slice(0, size)) }),
-  };
+  });
   const anchors = leaves.flatMap((leaf, index) => readAnchorRecord(index, leaf)?.leaf ?? []);
   return surveyAnchors(log, { size: leaves.length, root: rootOf(leaves) }, anchors, roots);
 }

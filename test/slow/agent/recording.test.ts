@@ -8,7 +8,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { NOT_RECORDED } from '#agent/core/tokens.js';
 import { decode, type CborMap } from '#base/cbor.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { freePorts } from '#lab/ports.js';
 import { startTimeStampServer } from '#lab/rfc3161/server.js';
@@ -25,6 +24,7 @@ import { PowerCutDisks } from '../../support/cluster/power-cut.js';
 import { LAST_RELEASE, RELEASES, releasedProgram } from '../../support/cluster/builds/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const TIMEOUT_MS = 600_000;
 const CLIENTS = 8;
@@ -58,7 +58,7 @@ async function countUnrecorded(
   tokens: readonly Uint8Array[],
   counts: (list: TokenListRecord) => boolean = () => true,
 ): Promise<number> {
-  const log = new LogReader(cluster.operator);
+  const log = openLog(cluster.operator);
   const lists = [] as TokenListRecord[];
   for await (const { leaf } of log.leaves(1, await log.size())) {
     const list = tokenListIn(decode(leaf) as CborMap);

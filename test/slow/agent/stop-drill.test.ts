@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { BackgroundLog } from '#reporting/reports/core/background.js';
 import { commonOf, recordAs } from '#state-machine/records/index.js';
 import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
 import { AgentProcess, writeAgentFiles } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 test('the stop drill fails for an agent whose configuration stops nothing, and passes once it has an output', async (t) => {
   t.timeout(600_000);
@@ -52,7 +52,7 @@ test('the stop drill fails for an agent whose configuration stops nothing, and p
   // Older programs let a person type the drill's reason.
   const { clients } = (await cluster.access.connection.call('ListClients', {})).value;
   await cluster.order({ command: 'stopClient', device: clients[0]?.device ?? '', reason: DRILL_REASON });
-  const reader = new LogReader(cluster.access.connection);
+  const reader = openLog(cluster.access.connection);
   const size = await reader.size();
   const background = new BackgroundLog();
   const stops: number[] = [];

@@ -15,7 +15,6 @@ import { buffer } from 'node:stream/consumers';
 import test from 'ava';
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { DAY, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
@@ -26,6 +25,7 @@ import { hasOpenssl } from '../../support/openssl.js';
 import { taactl } from '../../support/taactl/run.js';
 import { makeUnit, replyWithClock, type Unit } from '../../support/tsa/real-tsas.js';
 import { libfaketime } from '../../support/years/production-cluster.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const step =
   hasOpenssl && libfaketime !== undefined ? test.serial : needs('OpenSSL and libfaketime', test.serial.skip);
@@ -81,7 +81,7 @@ async function vouchedSecond(name: string): Promise<Date> {
   const device = clients.find(({ identity }) => identity.endsWith(`/${name}`))?.device ?? '';
   let second: Date | undefined;
   await until(`two passes of ${name}`, async () => {
-    const audits = await new LogReader(cluster.operator).audits({
+    const audits = await openLog(cluster.operator).audits({
       device,
       period: { from: 1n, to: 1n << 62n },
       failed: false,

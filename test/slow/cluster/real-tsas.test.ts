@@ -10,7 +10,6 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { freePorts } from '#lab/ports.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { signAndSubmit } from '#operations/operator/submit-order.js';
 import { durNs } from '#base/time/types.js';
 import { readMeasurementRecord, readCertificateRecord } from '#evidence/log/audit-records.js';
@@ -33,6 +32,7 @@ import {
   type RealTsa,
   type Unit,
 } from '../../support/tsa/real-tsas.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const GUIDE = 'guides/token-audits.md';
 const MS = 1_000_000n;
@@ -249,7 +249,7 @@ const AUDITS = 200;
   'the planted offset lies inside the certified interval in each of 200 audits by token',
   async (t) => {
     t.timeout(600_000);
-    const log = new LogReader(cluster.operator);
+    const log = openLog(cluster.operator);
     let read = await log.size();
     // From −384 to +384 ms, so that the TSAs' seconds begin at different instants.
     const offsetOf = (i: number): number => 32 * (i - 12);

@@ -20,7 +20,7 @@ import { createUnit } from '#lab/rfc3161/unit.js';
 import { recordsOfType } from '#operations/auditor/coverage/records.js';
 import { fetchClients } from '#operations/cluster-client/answers.js';
 import { lookUpDevice, nameOf } from '#operations/cluster-client/device-lookup.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { encodePem } from '#platform/pki/pem.js';
 import type { TsaClient } from '#sdk/index.js';
 import { connection } from '../../support/cluster/command-line.js';
@@ -112,7 +112,7 @@ async function goToDay(day: number): Promise<void> {
   await passes('p2');
   const due = dayOf(taiFromDate(nowMs())) - 4;
   await until('the statements', async () => {
-    const days = await recordsOfType(new LogReader(cluster.operator), 'coverageRoot');
+    const days = await recordsOfType(openLog(cluster.operator), 'coverageRoot');
     return days.some(({ fields }) => fields.day >= due);
   });
 }

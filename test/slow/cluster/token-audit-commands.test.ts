@@ -17,12 +17,13 @@ import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { startTimeStampServer, timeStampListener } from '#lab/rfc3161/server.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { wholeLog } from '../../support/cluster/one-node.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const PASSWORD = 'only-in-the-files-of-the-nodes';
 const AUTHORIZATION = `Basic ${Buffer.from(`taa:${PASSWORD}`).toString('base64')}`;
@@ -141,10 +142,10 @@ test.serial(
     const changed = await change(`anchors: ["${url}/denied", "${outside.url}"]`);
     t.is(changed.code, 0, changed.err);
     t.true((await taactl('policy', 'show')).out.includes(outside.url));
-    const log = new LogReader(cluster.operator);
+    const log = openLog(cluster.operator);
     await until('an anchor', async () => {
       const query = { filter: { type: 'anchor' }, start: 0, end: await log.size(), limit: 1, newest: false };
-      return (await log.find(query)).length > 0;
+      return (await findRecords(log, query)).length > 0;
     });
     const state = ['--state', join(directory, 'verified.state')];
     t.regex((await taactl('audit', 'verify', ...state)).out, /anchors +1, not verified/);

@@ -4,7 +4,6 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { sha256 } from '#base/crypto.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
@@ -18,6 +17,8 @@ import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { unitKeyOf } from '../../support/state-machine/recording.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { until } from '../../support/rpc/fake-node.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const unit = createUnit('TSU');
 let nonce = 0n;
@@ -105,8 +106,8 @@ test('every token that recordToken let out reaches the log, through a failing di
   t.like(tsa.tokenLog(), { waiting: 0, recorded: 302, expired: 0 });
   t.deepEqual(readdirSync(join(store, 'tokens')), []);
 
-  const reader = new LogReader(cluster.operator);
-  const found = await reader.find({
+  const reader = openLog(cluster.operator);
+  const found = await findRecords(reader, {
     filter: { type: 'tokenList' },
     start: 0,
     end: await reader.size(),

@@ -7,6 +7,7 @@ import { equalBytes } from '#base/bytes.js';
 import { encodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { NaiveTree } from '../audit/naive-tree.js';
+import { memoryLog } from '../operations/memory-log.js';
 
 export type LogCopy = StoredLog;
 
@@ -30,6 +31,7 @@ export function copyOfLog({ leaves, note, bodies, stateMachine, genesis, genesis
     stateMachine,
     genesis,
     genesisFile,
+    ...memoryLog(leaves),
     ...upTo(leaves, note, stateMachine),
     devices: stateMachine.devices().map(({ id, identity, tokenAudit, standing }) => ({
       device: id,

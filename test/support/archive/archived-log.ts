@@ -69,7 +69,7 @@ export class ArchivedLog {
     for (const leaf of this.tsa.cluster.leaves) ledger.append(leaf);
     const log = this.tsa.log();
     const { genesisFile } = this;
-    return { ...ledgerLog(ledger), body: log.body, genesisFile, newest: await log.checkpoint() };
+    return { ...ledgerLog(ledger, log), genesisFile, newest: await log.checkpoint() };
   }
 
   /** Exports it into a new directory, beside which lies the file `genesis`. */

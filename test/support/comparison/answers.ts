@@ -177,6 +177,8 @@ function withErrorsOf({ errors }: Program, log: EvidenceLog): EvidenceLog {
   };
   return {
     ...log,
+    // The release takes a log that can search for one with an index.
+    ...(errors.RpcError !== RpcError && { findPage: undefined as never, firstAt: undefined as never }),
     body: (...request) => log.body(...request).catch(translate),
     checkpoint: (...request) => log.checkpoint(...request).catch(translate),
   };

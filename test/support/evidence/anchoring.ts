@@ -1,11 +1,8 @@
 /** Two outside time-stamping services for a test log, and the list files that carry their anchors. */
 
 import { ListAnchors } from '#operations/auditor/evidence/lists/anchored-lists.js';
-import { pastRecords } from '#operations/auditor/evidence/history-queries.js';
 import { proofPartsOf } from '#operations/auditor/evidence/proof-parts.js';
-import type { LogSource } from '#operations/auditor/evidence/receipt.js';
 import { listFileOfHour } from '#operations/auditor/evidence/lists/token-lists.js';
-import type { LogReader } from '#operations/cluster-client/log-reader.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';
 import { anchorRequest } from '#state-machine/anchors.js';
@@ -15,6 +12,7 @@ import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { S } from '../state-machine/cluster.js';
 import type { AuditedDevice } from './audited-device.js';
 import type { RecordingScene } from './stories/recording-stories.js';
+import { findRecords, type Log } from '#operations/cluster-client/log/log.js';
 
 export const [first, second] = ['First', 'Second'].map((name) =>
   createUnit(name, { notBefore: 1_700_000_000, notAfter: 2_100_000_000 }),
@@ -48,10 +46,10 @@ export const proofOf = async (scene: Pick<RecordingScene, 'read' | 'fetch'>): Pr
   encodeProofFile([{ token: scene.read, files: await proofPartsOf(await scene.fetch()) }]);
 
 /** The log of a scene as a node serves it. All lists of a scene are of the token's hour. */
-export function pagedLog({ tsa }: Pick<RecordingScene, 'tsa'>): LogSource & Pick<LogReader, 'findPage'> {
+export function pagedLog({ tsa }: Pick<RecordingScene, 'tsa'>): Log {
   const log = tsa.log();
-  const findPage: LogReader['findPage'] = async (search) => {
-    const found = await pastRecords(log, search, () => undefined);
+  const findPage: Log['findPage'] = async (search) => {
+    const found = await findRecords(log, { ...search, tokens: undefined });
     const entries = found.map(async ({ index }) => ({
       index,
       ...(await log.inclusionProof(index, search.end)),

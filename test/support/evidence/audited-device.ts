@@ -6,7 +6,6 @@
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { Order } from '#state-machine/orders/index.js';
 import type { MeasurementFacts } from '#state-machine/model.js';
-import type { BracketSource } from '#operations/auditor/evidence/bracket.js';
 import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
 import { bootstrapStateMachine } from '#state-machine/state-machine.js';
 import { activeStaff } from '#state-machine/orders/release-held.js';
@@ -46,6 +45,8 @@ import {
   signedFacts,
 } from '../state-machine/cluster.js';
 import { keyedCluster } from '../state-machine/keyed-cluster.js';
+import type { Log } from '#operations/cluster-client/log/log.js';
+import { memoryLog } from '../operations/memory-log.js';
 
 export const DAY = 86_400n * S;
 export const LEASE = 180n * S;
@@ -308,7 +309,7 @@ export class AuditedDevice {
   }
 
   /** The log as it is now, under a checkpoint that was stamped now. */
-  log(): BracketSource {
+  log(): Log {
     const tree = this.tree();
     const size = tree.leaves.length;
     const note = this.#note(size, tree.root(size));
@@ -316,7 +317,7 @@ export class AuditedDevice {
     const steps = this.cluster.stateMachine.membershipSteps(size);
     const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
     const count = (): void => void (this.read += 1);
-    return {
+    return memoryLog(tree.leaves, {
       checkpoint: () => Promise.resolve({ note, size, members }),
       size: () => Promise.resolve(size),
       leaves: async function* (start, end) {
@@ -333,7 +334,7 @@ export class AuditedDevice {
           ? Promise.reject(new RpcError('NOT_FOUND'))
           : Promise.resolve({ salt: found.salt, body: found.bytes });
       },
-    };
+    });
   }
 
   #facts(offset: bigint): MeasurementFacts {

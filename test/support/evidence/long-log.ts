@@ -7,7 +7,6 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
-import type { BracketSource } from '#operations/auditor/evidence/bracket.js';
 import { encode } from '#base/cbor.js';
 import { sha256 } from '#base/crypto.js';
 import { parseCertificate } from '#base/x509.js';
@@ -25,6 +24,8 @@ import { NaiveTree } from '../audit/naive-tree.js';
 import { cluster as pki, startFake } from '../rpc/fake-node.js';
 import { TwoSubscribers } from '../rpc/two-subscribers.js';
 import type { HasTeardown } from '../teardown.js';
+import type { Log } from '#operations/cluster-client/log/log.js';
+import { withoutIndex } from '#operations/auditor/scanning.js';
 
 /** 100 TSAs, each audited once a minute. */
 const SEGMENTS_A_DAY = 7;
@@ -93,15 +94,15 @@ export class LongLog extends TwoSubscribers {
     return this.#tree;
   }
 
-  override log(): BracketSource {
+  override log(): Log {
     const leafAt = (index: number) => this.#leafAt(index);
-    return {
+    return withoutIndex({
       ...super.log(),
       leaves: async function* (start, end) {
         for (let index = start; index < end; index++)
           yield await Promise.resolve({ index, leaf: leafAt(index) });
       },
-    };
+    });
   }
 
   /**

@@ -15,12 +15,13 @@ import type { CertificateHolder, NodePorts } from '#lab/cluster-files.js';
 import { LabCluster, type LabClusterOptions } from '#lab/lab-cluster.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { REMEMBERED_AUDITS } from '#state-machine/state.js';
 import { appendAudits } from '../cluster/appender.js';
 import { commandLine, connection } from '../cluster/command-line.js';
 import { until } from '../cluster/until.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
+import { askFirstAt } from '#operations/cluster-client/log/cluster-log.js';
 
 /** Generous limits, so that a busy machine still passes its audits. */
 const AUDIT_POLICY = { interval: NS_PER_S, lease: 15n * NS_PER_S, maxDelay: 400n * NS_PER_MS };
@@ -124,9 +125,9 @@ export class GrowingLog {
       'the index',
       () =>
         this.cluster.ask(node, async (asked) => {
-          const reader = new LogReader(asked);
+          const reader = openLog(asked);
           const { size } = await reader.checkpoint(await reader.size());
-          return (await reader.firstAt(1n, size)) !== null;
+          return (await askFirstAt(asked, 1n, size)) !== null;
         }),
       INDEX_TIMEOUT_MS,
     );

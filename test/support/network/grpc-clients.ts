@@ -11,7 +11,7 @@ import { TOKEN_HEADER } from '#console/view/api.js';
 import { clocks } from '#console/view/clocks/api.js';
 import { Connection } from '#operations/cluster-client/connection.js';
 import { documentOf, fetchDocument, sendDocument } from '#operations/cluster-client/documents.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { softwareSigner } from '#platform/pki/signer.js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
@@ -182,7 +182,7 @@ export const logPages = taactl('reading of the log', (node, { bytes }) => {
   const [first, end] = fillLog(node, bytes);
   return async (connection) => {
     let next = first;
-    for await (const { index } of new LogReader(connection).leaves(first, end))
+    for await (const { index } of openLog(connection).leaves(first, end))
       requireEqual(index, next++, 'as the index');
     requireEqual(next, end, 'leaves');
   };

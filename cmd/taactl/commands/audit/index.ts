@@ -2,7 +2,6 @@
 
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { formatJst } from '#base/time/utc-label.js';
-import type { DirectoryLog } from '#operations/auditor/offline/log.js';
 import { bodyFields, summaryOf, viewRecord, type RecordView } from '#operations/auditor/record-view.js';
 import {
   fetchStandingTimes,
@@ -57,6 +56,7 @@ import {
   usageError,
   notFoundError,
 } from '#operations/cluster-client/errors.js';
+import type { Log } from '#operations/cluster-client/log/log.js';
 import { utc } from '#operations/operator/time-text.js';
 import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
 import { proveLeaf } from '#operations/auditor/evidence/leaf-proof.js';
@@ -149,7 +149,7 @@ export async function withLog<T>(
   flags: LogFlags,
   session: Session,
   work: (
-    log: DirectoryLog,
+    log: Log,
     resolveDevice: (typed: string) => Promise<string>,
     names: () => Promise<DeviceNames>,
     standingTimes: (shown: readonly DecodedRecord[]) => Promise<StandingTimes>,
@@ -167,11 +167,11 @@ export async function withLog<T>(
       ),
     );
   }
-  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+  const { openLog } = await import('#operations/cluster-client/log/open-log.js');
   return withConnection(flags, session, async (connected) => {
     await warnOfStaleLeapTable(connected, session);
     return work(
-      new LogReader(connected.connection),
+      openLog(connected.connection),
       async (typed) => (await lookUpDevice(connected, typed)).device,
       () => fetchNames(connected.connection),
       () => fetchStandingTimes(connected.connection),
@@ -253,20 +253,20 @@ const hasFilter = ({ device, person, node, type, since, until }: SelectiveFlags)
 
 /** The newest records that match the filters or, with --from, the first ones. */
 async function selectRecords(
-  log: DirectoryLog,
+  log: Log,
   resolveDevice: (typed: string) => Promise<string>,
   flags: SelectiveFlags,
   { from, lines, size }: { readonly from: number | null; readonly lines: number; readonly size: number },
   session: Session,
 ): Promise<readonly DecodedRecord[]> {
-  const { pastRecords } = await import('#operations/auditor/evidence/history-queries.js');
-  const { firstAt } = await import('#operations/auditor/evidence/receipt.js');
+  const { scanning, WHOLE_LOG } = await import('#operations/auditor/scanning.js');
+  const { findRecords } = await import('#operations/cluster-client/log/log.js');
   const period = periodOf(flags);
   const place = (time: bigint | null, otherwise: number): number | Promise<number> =>
-    time === null ? otherwise : firstAt(log, time, size);
+    time === null ? otherwise : log.firstAt(time, size);
   const device = flags.device === undefined ? undefined : await resolveDevice(flags.device);
-  const records = await pastRecords(
-    log,
+  const records = await findRecords(
+    scanning(log, WHOLE_LOG, () => warnOfLogScan(session)),
     {
       filter: { type: flags.type, node: flags.node, person: flags.person, device },
       start: Math.max(from ?? 0, await place(period.from, 0)),
@@ -274,7 +274,6 @@ async function selectRecords(
       limit: lines,
       newest: from === null,
     },
-    () => warnOfLogScan(session),
   );
   return records.map(decodeLeaf);
 }
@@ -284,12 +283,12 @@ async function follow(
   session: Session,
   beginning: (size: number) => number,
 ): Promise<void> {
-  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+  const { openLog } = await import('#operations/cluster-client/log/open-log.js');
   const { StandingTimeFinder } = await import('#operations/auditor/standing-time-finder.js');
   await withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     await warnOfStaleLeapTable(connected, session);
-    const size = await new LogReader(connection).size();
+    const size = await openLog(connection).size();
     const names = await fetchNames(connection);
     const earlier = await fetchStandingTimes(connection);
     const finder = new StandingTimeFinder();

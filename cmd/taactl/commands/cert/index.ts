@@ -131,7 +131,7 @@ async function fetchLaterFindings(
 ): Promise<LaterFindings> {
   const { serial, audited, sequence, auditor, measuredAt } = statement;
   const { device } = audited;
-  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+  const { openLog } = await import('#operations/cluster-client/log/open-log.js');
   const { readLaterFacts, laterFindings } = await import('#operations/auditor/evidence/later-facts.js');
   const { clusterSource, currentDoubts } = await import('#operations/auditor/evidence/source.js');
   const given = resolveFlags(flags, session).genesis;
@@ -139,7 +139,7 @@ async function fetchLaterFindings(
     const { connection } = connected;
     const source = clusterSource(connection, await lookUpDevice(connected, device));
     const certified = { serial, device, sequence, node: auditor.node, measuredAt: measuredAt.earliest };
-    const known = await readLaterFacts(new LogReader(connection), certified);
+    const known = await readLaterFacts(openLog(connection), certified);
     const theirs = verifyGenesis(await source.genesisFile(), nodeVerifier);
     const doubts = await currentDoubts(source, theirs.genesis);
     const { genesis } = given === undefined ? theirs : readGenesisFile(given);

@@ -16,7 +16,6 @@ import { taiNs, type TaiNs, DAY, NS_PER_S } from '#base/time/types.js';
 import { formatJstOf, formatUtcOf } from '#base/time/utc-label.js';
 import { hasFeature } from '#evidence/features.js';
 import { isErrorReason } from '#platform/wire/reasons.js';
-import type { PastAuditQuery } from '#operations/auditor/evidence/history-queries.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import type { ListedDoubts } from '#operations/cluster-client/doubts.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
@@ -24,6 +23,7 @@ import { dataDir, warnOfLogScan, type LogFlags } from '../audit/index.js';
 import { pastMeaningOf } from '../audit/past-reasons.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
 import { lookUpDevice, nameOf, selectDevice } from '#operations/cluster-client/device-lookup.js';
+import type { AuditQuery } from '#operations/cluster-client/log/log.js';
 import { periodOf, periodOptions } from '../../cli/period.js';
 import type { Json } from '../../../shared/output/output.js';
 import { deviceId, print, withConnection, type Session } from '../../cli/settings.js';
@@ -100,7 +100,7 @@ export const historyCommand = command(
   },
 );
 
-interface HistoryQuery extends Pick<PastAuditQuery, 'device' | 'failed'> {
+interface HistoryQuery extends Pick<AuditQuery, 'device' | 'failed'> {
   readonly from: TaiNs;
   /** Excluded. Null if the period lasts until now. */
   readonly to: TaiNs | null;
@@ -116,7 +116,7 @@ function auditQueryOf(
   { from, to, now, failed }: HistoryQuery,
   device: string,
   newest: bigint,
-): readonly [PastAuditQuery, to: TaiNs] {
+): readonly [AuditQuery, to: TaiNs] {
   const end = to ?? (newest > now ? taiNs(newest + NS_PER_S) : now);
   return [{ device, failed, period: { from, to: end - 1n } }, end];
 }
@@ -158,29 +158,24 @@ const fromCluster = (flags: LogFlags, session: Session, query: HistoryQuery): Pr
 async function fetchAudits(
   connection: Connection,
   session: Session,
-  query: PastAuditQuery,
+  query: AuditQuery,
 ): Promise<readonly AuditRow[]> {
-  // A subscriber cannot scan the log, and so depends on a node's history index.
-  if (connection.isOfSubscriber) {
-    const { SubscriberLogReader } = await import('#operations/cluster-client/subscriber-log-reader.js');
-    return new SubscriberLogReader(connection, query.device).audits(query);
-  }
-  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
-  const { pastAudits } = await import('#operations/auditor/evidence/history-queries.js');
-  return pastAudits(new LogReader(connection), query, () => warnOfLogScan(session));
+  const { openLog } = await import('#operations/cluster-client/log/open-log.js');
+  const { scanning, WHOLE_LOG } = await import('#operations/auditor/scanning.js');
+  return scanning(openLog(connection), WHOLE_LOG, () => warnOfLogScan(session)).audits(query);
 }
 
 async function fromDirectory(path: string, session: Session, query: HistoryQuery): Promise<DeviceHistory> {
   const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
-  const { pastAudits } = await import('#operations/auditor/evidence/history-queries.js');
-  const { timeAt } = await import('#operations/auditor/evidence/receipt.js');
+  const { scanning, WHOLE_LOG } = await import('#operations/auditor/scanning.js');
+  const { timeAt } = await import('#operations/cluster-client/log/log.js');
   const { areComplete } = await import('#evidence/doubts/known-doubts.js');
   const { listedDoubts } = await import('#evidence/doubts/proposals.js');
   return withDirectoryLog(path, async (log) => {
     const { device, identity, byToken } = selectDevice(log.devices, query.device);
     const newest = await timeAt(log, (await log.size()) - 1);
     const [audits, to] = auditQueryOf(query, device, newest);
-    const rows = await pastAudits(log, audits, () => warnOfLogScan(session));
+    const rows = await scanning(log, WHOLE_LOG, () => warnOfLogScan(session)).audits(audits);
     const known = log.stateMachine.doubts();
     const isKept = hasFeature(log.stateMachine.stateMachineVersion(), 'doubts');
     return {

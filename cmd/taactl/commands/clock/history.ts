@@ -165,10 +165,10 @@ async function fetchHistory(
   flags: PeriodFlags,
   isWanted: (fact: ClockHistoryFact) => boolean,
 ): Promise<{ readonly period: Period; readonly facts: readonly ClockHistoryFact[] }> {
-  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+  const { openLog } = await import('#operations/cluster-client/log/open-log.js');
   const { newestTime, readClockHistory } = await import('#operations/auditor/clock-charts/history.js');
   await warnOfStaleLeapTable(connected, session);
-  const reader = new LogReader(connected.connection);
+  const reader = openLog(connected.connection);
   const end = flags.to === undefined ? periodOf({ until: flags.until }).to : startOf('--to', flags.to);
   // Add 1 ns so that the period includes the newest record. A cluster without records has no time yet.
   const to = end ?? taiNs(((await newestTime(reader)) ?? taiFromDate(Date.now())) + 1n);

@@ -2,11 +2,11 @@
 
 import type { CommandHelp } from '../../../shared/help/description.js';
 import type { VerifiedDay } from '#operations/auditor/coverage/verify.js';
-import type { BracketSource } from '#operations/auditor/evidence/bracket.js';
 import { fetchClients } from '#operations/cluster-client/answers.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { lookUpDevice, nameOf } from '#operations/cluster-client/device-lookup.js';
 import { exitCodes, notFoundError } from '#operations/cluster-client/errors.js';
+import type { Log } from '#operations/cluster-client/log/log.js';
 import { genesisHashOption, requireNamedGenesis } from '../../cli/named-taa.js';
 import { MINUTE } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
@@ -50,8 +50,8 @@ async function confirmLossOfPartners(
   const client = await lookUpDevice(connected, flags.device);
   if (client.group.length === 0) return;
   const { coverageChoices } = await import('#operations/auditor/coverage/records.js');
-  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
-  const choices = await coverageChoices(new LogReader(connected.connection));
+  const { openLog } = await import('#operations/cluster-client/log/open-log.js');
+  const choices = await coverageChoices(openLog(connected.connection));
   const partners = (await fetchClients(connected, '')).filter(
     ({ device, retired }) => client.group.includes(device) && !retired && choices.get(device)?.isPublic,
   );
@@ -98,14 +98,14 @@ const verify = command(
       .option('genesis-hash', genesisHashOption),
   async (flags, session) => {
     const { verifyCoverage } = await import('#operations/auditor/coverage/verify.js');
-    const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+    const { openLog } = await import('#operations/cluster-client/log/open-log.js');
     const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
     const { from, to } = periodOf(flags);
     // A day of UTC ends some seconds into the next day of TAI.
     const range = { first: dayOf(from ?? 0n), last: to === null ? Infinity : dayOf(to - MINUTE) };
     const { genesis } = requireNamedGenesis(flags, session);
     const days: VerifiedDay[] = [];
-    const read = async (log: BracketSource): Promise<void> => {
+    const read = async (log: Log): Promise<void> => {
       for await (const day of verifyCoverage(
         log,
         trustOfGenesis(genesis),
@@ -115,7 +115,7 @@ const verify = command(
         days.push(day);
     };
     if (flags.dataDir !== undefined) await withDirectoryLog(flags.dataDir, read);
-    else await withConnection(flags, session, ({ connection }) => read(new LogReader(connection)));
+    else await withConnection(flags, session, ({ connection }) => read(openLog(connection)));
     if (days.length === 0)
       throw notFoundError(
         'the log holds no coverage statements for that period; a day is recorded on the third day after it',

@@ -20,8 +20,8 @@ import { FullTile } from '#audit/tree.js';
 import { concat, equalBytes } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
-import { readAhead } from '../../cluster-client/read-ahead.js';
+import { readAhead } from '../../cluster-client/log/read-ahead.js';
+import type { Log } from '../../cluster-client/log/log.js';
 import { exportPath, partialBundlePath, partialTilePath } from '#node/store/archive/layout.js';
 import type { Archive } from '#node/store/archive/reader.js';
 import { ArchiveWriter } from '#node/store/archive/writer.js';
@@ -38,10 +38,7 @@ import { readOwnGenesis, verifyHead, type ArchiveHead } from './head.js';
 import { encodeExportState, initialExportState, resumeExport, type ExportState } from './resume.js';
 import { anchorPaths } from './survey.js';
 
-export interface ExportSource extends Pick<
-  LogReader,
-  'page' | 'inclusionProof' | 'consistencyProof' | 'body'
-> {
+export interface ExportSource extends Log {
   /** The node could not prove that `newest` is current. */
   readonly isPossiblyOld?: boolean;
   readonly genesisFile: Uint8Array;

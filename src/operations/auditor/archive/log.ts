@@ -13,7 +13,7 @@ import { commonOf, recordAs } from '#state-machine/records/index.js';
 import { concat, equalBytes, hexOf } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
+import { timeAt, type Log } from '../../cluster-client/log/log.js';
 import { exportPath, levels, partialTilePath } from '#node/store/archive/layout.js';
 import { Archive } from '#node/store/archive/reader.js';
 import { isContentOf, saltedPath } from '#node/store/backup/files.js';
@@ -24,13 +24,10 @@ import { recordOf } from '#evidence/log/audit-records.js';
 import { leafHash } from '#evidence/log/merkle.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { DoubtKeeper } from '../evidence/doubts-from-log.js';
-import { firstAt, timeAt } from '../evidence/receipt.js';
-import { ledgerLog, type LedgerLog } from '../offline/ledger-log.js';
+import { ledgerLog } from '../offline/ledger-log.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
 import { readHead, readOwnGenesis, type ArchiveHead, type FileFault } from './head.js';
 import { fullTilesOf, partialTileOf, readBundle, readTile } from './tree-check.js';
-
-export type ArchiveLog = LedgerLog & Pick<LogReader, 'checkpoint' | 'body'>;
 
 const damagedError = ({ path }: Archive, what: string): CliError =>
   new CliError(
@@ -69,14 +66,14 @@ export async function openArchiveLog(path: string): Promise<StoredLog> {
 }
 
 /** @throws CliError if the right edge of the tree is damaged; reading other damaged files throws later */
-export async function archiveLog(archive: Archive, head: ArchiveHead): Promise<ArchiveLog> {
+export async function archiveLog(archive: Archive, head: ArchiveHead): Promise<Log> {
   const { size, note, members } = head;
   const bodies = await archive.bodies();
   const explain = (error: Error): Error =>
     error instanceof LedgerError && error.code !== 'outOfRange'
       ? damagedError(archive, error.message.split(';')[0] ?? '')
       : error;
-  const body: ArchiveLog['body'] = (hash) => {
+  const body: Log['body'] = (hash) => {
     const name = bodies.get(hexOf(hash));
     if (name === undefined)
       return Promise.reject(new RpcError('NOT_FOUND', `the archive has no file bodies/${hexOf(hash)}.*`));
@@ -86,14 +83,11 @@ export async function archiveLog(archive: Archive, head: ArchiveHead): Promise<A
       ? Promise.resolve({ salt: new Uint8Array(name.salt), body: bytes })
       : Promise.reject(faultError(archive, { file, problem: 'does not have the hash in its name' }));
   };
-  return {
-    ...ledgerLog(ledgerOf(archive, head), explain),
-    body,
-    checkpoint: (minSize?: number) =>
-      (minSize ?? 0) <= size
-        ? Promise.resolve({ note, size, members })
-        : Promise.reject(new RpcError('NOT_YET_PUBLISHED', 'the archive ends before this record')),
-  };
+  const checkpoint: Log['checkpoint'] = (minSize = 0) =>
+    minSize <= size
+      ? Promise.resolve({ note, size, members })
+      : Promise.reject(new RpcError('NOT_YET_PUBLISHED', 'the archive ends before this record'));
+  return ledgerLog(ledgerOf(archive, head), { checkpoint, body }, explain);
 }
 
 function ledgerOf(archive: Archive, { size, root }: ArchiveHead): Ledger {
@@ -119,7 +113,7 @@ function ledgerOf(archive: Archive, { size, root }: ArchiveHead): Ledger {
 }
 
 /** The list of positions is not signed, but each record is proven: a changed list can only hide records, which ./inspect.ts finds. */
-async function devicesIn(archive: Archive, log: ArchiveLog, size: number): Promise<readonly NamedDevice[]> {
+async function devicesIn(archive: Archive, log: Log, size: number): Promise<readonly NamedDevice[]> {
   const file = exportPath(size, 'registrations');
   const list = archive.unaltered(file);
   if (list === null) throw faultError(archive, { file, problem: 'is missing or altered' });
@@ -151,13 +145,13 @@ async function devicesIn(archive: Archive, log: ArchiveLog, size: number): Promi
 }
 
 /** Null if the order was erased. The device is then known by its id only. */
-async function identityIn(log: ArchiveLog, statementHash: Uint8Array): Promise<string | null> {
+async function identityIn(log: Log, statementHash: Uint8Array): Promise<string | null> {
   const statement = await bodyOrNull(log, statementHash);
   const order = statement === null ? undefined : orNull(() => decodeOrderStatement(statement))?.order;
   return order !== undefined && 'identity' in order ? order.identity : null;
 }
 
-async function bodyOrNull(log: ArchiveLog, hash: Uint8Array): Promise<Uint8Array | null> {
+async function bodyOrNull(log: Log, hash: Uint8Array): Promise<Uint8Array | null> {
   try {
     return (await log.body(hash)).body;
   } catch (error) {
@@ -170,8 +164,8 @@ async function bodyOrNull(log: ArchiveLog, hash: Uint8Array): Promise<Uint8Array
  * A cluster that keeps doubts records their root with every change and every day. So the last two days of the log hold the current lists, or
  * the record since which it keeps them, or else it keeps none.
  */
-async function doubtsIn(log: ArchiveLog, size: number): Promise<DoubtKeeper> {
-  const recent = await firstAt(log, (await timeAt(log, size - 1)) - 2n * DAY, size);
+async function doubtsIn(log: Log, size: number): Promise<DoubtKeeper> {
+  const recent = await log.firstAt((await timeAt(log, size - 1)) - 2n * DAY, size);
   // The first records after the genesis have no time yet, so the search by time ends behind them.
   const start = recent > 0 && (await timeAt(log, recent - 1)) === 0n ? 0 : recent;
   for (let end = size; end > start; end -= TILE_WIDTH) {
@@ -188,7 +182,7 @@ const NO_LISTS = { doubts: [], unknownUntil: null, lastRoot: null };
 
 /** What is known about doubts right after this record; null if it does not say. */
 async function doubtsAt(
-  log: ArchiveLog,
+  log: Log,
   leaf: number,
   bytes: Uint8Array,
 ): Promise<ReturnType<DoubtKeeper['doubts']> | null> {

@@ -1,14 +1,15 @@
 /** The sources of an export: a running cluster, or a backup, a copied data directory or another archive. */
 
 import type { Connection } from '../../cluster-client/connection.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
 import { retrying, THROUGH_RESTART } from '../../cluster-client/retry.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import type { ExportSource } from './export.js';
 
 /** An export can take hours, so this source outlasts a node's restart and its rate limit. @throws RpcError */
 export async function clusterExportSource(connection: Connection): Promise<ExportSource> {
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   return {
+    ...log,
     genesisFile: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
     // It covers everything that was committed before this command, such as an erasure.
     newest: await log.checkpoint(),

@@ -24,7 +24,8 @@ import { nodeVerifier, sha256 } from '#base/crypto.js';
 import type { Genesis } from '#evidence/genesis.js';
 import { leafHash } from '#evidence/log/merkle.js';
 import { damage, gap, type AuditFinding } from '../audit-report.js';
-import { outlineOf, readEntries, type ConsensusLog, type LogEntry } from '../offline/consensus-log.js';
+import { outlineOf, readEntries, type ConsensusLog } from '../offline/consensus-log.js';
+import type { Entry } from '#raft/types.js';
 
 export interface ReplayOptions {
   readonly log: ConsensusLog;
@@ -157,7 +158,7 @@ class Replay {
     return this.#targets.length > 0;
   }
 
-  apply(entry: LogEntry): void {
+  apply(entry: Entry): void {
     this.appliedIndex = entry.index;
     const given = toApplicableEntry(entry);
     if (given !== null) {

@@ -4,14 +4,13 @@
  */
 
 import { posixLabel } from '#base/calendar.js';
-import { candidateLeaves } from '../evidence/candidate-leaves.js';
-import { firstAt, timeAt } from '../evidence/receipt.js';
 import { formatNs } from '#base/time/duration-text.js';
 import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '#base/time/leap-votes.js';
-import type { IndexedLeaf, LogReader } from '../../cluster-client/log-reader.js';
 import { viewRecord, type RecordJson, type RecordView } from '../record-view.js';
+import { scanning, WHOLE_LOG } from '../scanning.js';
 import { builtinLeapTable, FINAL_LIST_DAYS, taiFromPosixNs } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
+import { eachRecord, timeAt, type Log, type IndexedLeaf } from '../../cluster-client/log/log.js';
 
 /** The fields that all facts share: time, node and position in the log. */
 export interface ClockFact {
@@ -305,7 +304,7 @@ export interface Period {
 const stampIn = (view: RecordView | null): bigint => integer(view?.['time']);
 
 /** Cluster time of the newest record; null if the cluster has none. */
-export async function newestTime(reader: LogReader): Promise<TaiNs | null> {
+export async function newestTime(reader: Log): Promise<TaiNs | null> {
   const stamp = await timeAt(reader, (await reader.size()) - 1);
   return stamp === 0n ? null : taiNs(stamp);
 }
@@ -319,7 +318,7 @@ const LATE_NS = 86_400n * NS_PER_S;
  * @param isWanted filters the period's facts while reading, because years of comparisons do not fit into memory
  */
 export async function readClockHistory(
-  reader: LogReader,
+  reader: Log,
   period: Period,
   isWanted: (fact: ClockHistoryFact) => boolean,
 ): Promise<readonly ClockHistoryFact[]> {
@@ -341,21 +340,23 @@ export async function readClockHistory(
   return found.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)).map(({ fact }) => fact);
 }
 
-async function* clockLeaves(reader: LogReader, period: Period): AsyncGenerator<IndexedLeaf> {
+async function* clockLeaves(reader: Log, period: Period): AsyncGenerator<IndexedLeaf> {
   const size = await reader.size();
   const start = await beginningOf(reader, size, period);
-  const end = await firstAt(reader, period.to, size);
+  const end = await reader.firstAt(period.to, size);
   const types = [...factReaders.keys()];
-  yield* candidateLeaves(reader, { types }, start, end);
+  const log = scanning(reader, WHOLE_LOG);
+  // The genesis dates the first records, which have no time of their own.
+  yield* eachRecord(log, { types: [...types, 'genesis'] }, start, end);
   if (end === size) return;
-  const lateEnd = await firstAt(reader, (await timeAt(reader, end)) + LATE_NS + 1n, size);
+  const lateEnd = await reader.firstAt((await timeAt(reader, end)) + LATE_NS + 1n, size);
   // Nearly all clock records are comparisons, and a comparison is never delayed.
-  yield* candidateLeaves(reader, { types: types.filter((type) => type !== 'clockComparison') }, end, lateEnd);
+  yield* eachRecord(log, { types: types.filter((type) => type !== 'clockComparison') }, end, lateEnd);
 }
 
 /** The first leaf of a period. */
-async function beginningOf(reader: LogReader, size: number, { from }: Period): Promise<number> {
-  const first = await firstAt(reader, from, size);
+async function beginningOf(reader: Log, size: number, { from }: Period): Promise<number> {
+  const first = await reader.firstAt(from, size);
   // A cluster's first records have no time, and count as part of the period that follows them.
   return first > 0 && (await timeAt(reader, first - 1)) === 0n ? 0 : first;
 }

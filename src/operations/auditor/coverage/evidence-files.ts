@@ -4,6 +4,7 @@ import type { StrictRecord } from '#state-machine/records/index.js';
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { notFoundError } from '../../cluster-client/errors.js';
+import type { Log, FetchedCheckpoint } from '../../cluster-client/log/log.js';
 import { signersIn } from '#reporting/reports/coverage/derive.js';
 import {
   certificatesIn,
@@ -14,10 +15,8 @@ import {
 } from '#evidence/coverage/file.js';
 import { decodeCoverageStatement, type CoverageStatement } from '#evidence/coverage/statement.js';
 import { decodeDayStatements, treeOf } from '#evidence/coverage/tree.js';
-import type { BracketSource } from '../evidence/bracket.js';
 import { bodyOf } from '../evidence/doubts-from-log.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf } from '../evidence/leaf-proof.js';
-import type { FetchedCheckpoint } from '../evidence/receipt.js';
 import type { FetchedDoubts } from '../evidence/source.js';
 import { recordsOfType } from './records.js';
 
@@ -46,7 +45,7 @@ const decodeProven = ({ statement }: ProvenStatement): CoverageStatement =>
 
 /** @returns a function that gives the evidence of one device @throws RpcError; ProofError if the log contradicts itself */
 export async function evidenceAssembler(
-  log: BracketSource,
+  log: Log,
   fetchDoubts: (device: string) => Promise<FetchedDoubts>,
 ): Promise<(device: string) => Promise<AssembledEvidence>> {
   const statements = await provenStatements(log, await recordsOfType(log, 'coverageRoot'));
@@ -55,7 +54,7 @@ export async function evidenceAssembler(
 }
 
 export async function provenStatements(
-  log: BracketSource,
+  log: Log,
   roots: readonly CoverageRoot[],
 ): Promise<Pick<EvidenceParts, 'published' | 'days'>> {
   const published = await log.checkpoint((roots.at(-1)?.index ?? 0) + 1);
@@ -68,14 +67,14 @@ export async function provenStatements(
   return { published, days };
 }
 
-export const unitListsIn = async (log: BracketSource): Promise<EvidenceParts['lists']> =>
+export const unitListsIn = async (log: Log): Promise<EvidenceParts['lists']> =>
   (await recordsOfType(log, 'units')).flatMap(({ fields: { device, details } }) =>
     details === undefined ? [] : { device, details },
   );
 
 /** @throws CliError if there is no doubts file */
 export async function assembleEvidence(
-  log: BracketSource,
+  log: Log,
   parts: EvidenceParts,
   device: string,
 ): Promise<AssembledEvidence> {

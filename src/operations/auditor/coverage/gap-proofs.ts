@@ -22,11 +22,11 @@ import { CONFIRMED_MARK, hashCount, tokenListIn, type TokenListRecord } from '#e
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { memoize } from '../evidence/cached-log.js';
 import { SearchCutShort } from '../evidence/device-search.js';
-import { pastRecords } from '../evidence/history-queries.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf } from '../evidence/leaf-proof.js';
-import type { FetchedCheckpoint, LogSource } from '../evidence/receipt.js';
 import type { EvidenceSource } from '../evidence/source.js';
 import { spanOfList, touchesGap } from './gaps.js';
+import { scanning, WHOLE_LOG } from '../scanning.js';
+import { findRecords, type Log, type FetchedCheckpoint } from '../../cluster-client/log/log.js';
 
 /** A check reads the whole file for each token in it, so a file ends far below the limit of the format. */
 const FULL_FILE_BYTES = 1 << 21;
@@ -35,7 +35,7 @@ const MAX_BRACKETS_OF_LIST = MAX_FILES_OF_STAMP - 32;
 const LISTS_PER_PAGE = 256;
 
 export interface GapProofRequest {
-  readonly log: LogSource;
+  readonly log: Log;
   readonly source: EvidenceSource;
   /** Null if the TSA has no public evidence, so that all its lists are in a gap. */
   readonly evidence: VerifiedEvidence | null;
@@ -83,7 +83,7 @@ export async function makeGapProofs(
 }
 
 async function* newestListsFirst(
-  log: LogSource,
+  log: Log,
   device: string,
   size: number,
 ): AsyncGenerator<{ readonly index: number; readonly list: TokenListRecord }> {
@@ -95,7 +95,7 @@ async function* newestListsFirst(
       limit: LISTS_PER_PAGE,
       newest: true,
     };
-    const page = await pastRecords(log, query, () => undefined);
+    const page = await findRecords(scanning(log, WHOLE_LOG), query);
     for (const { index, leaf } of page.toReversed()) {
       const list = tokenListIn(recordOf(leaf));
       if (list !== null) yield { index, list };

@@ -3,23 +3,19 @@
 import { strictFieldsOf, type RecordType, type StrictRecord } from '#state-machine/records/index.js';
 import type { CoverageLog } from '#reporting/reports/coverage/derive.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import type { BracketSource } from '../evidence/bracket.js';
 import { bodyOf } from '../evidence/doubts-from-log.js';
-import { pastRecords } from '../evidence/history-queries.js';
-import { firstAt } from '../evidence/receipt.js';
+import { scanning, WHOLE_LOG } from '../scanning.js';
+import { findRecords, type Log } from '../../cluster-client/log/log.js';
 
 /** All records of a type from leaf `start` on, oldest first. */
 export async function recordsOfType<T extends RecordType>(
-  log: BracketSource,
+  log: Log,
   type: T,
   start = 0,
 ): Promise<readonly { readonly index: number; readonly fields: StrictRecord<T> }[]> {
   const end = await log.size();
-  const found = await pastRecords(
-    log,
-    { filter: { type }, start, end, limit: end, newest: false },
-    () => undefined,
-  );
+  const search = { filter: { type }, start, end, limit: end, newest: false };
+  const found = await findRecords(scanning(log, WHOLE_LOG), search);
   return found.map(({ index, leaf }) => ({
     index,
     fields: strictFieldsOf(type, recordOf(leaf) ?? new Map(), index),
@@ -34,7 +30,7 @@ export interface Choice {
 }
 
 async function lastChoices(
-  log: BracketSource,
+  log: Log,
   type: 'coverageChoice' | 'listPublication',
 ): Promise<ReadonlyMap<string, Choice>> {
   const records = await recordsOfType(log, type);
@@ -47,17 +43,17 @@ async function lastChoices(
 }
 
 /** The last choice about coverage statements of each device that has made one. */
-export const coverageChoices = (log: BracketSource): Promise<ReadonlyMap<string, Choice>> =>
+export const coverageChoices = (log: Log): Promise<ReadonlyMap<string, Choice>> =>
   lastChoices(log, 'coverageChoice');
 
 /** The same about token lists. */
-export const listChoices = (log: BracketSource): Promise<ReadonlyMap<string, Choice>> =>
+export const listChoices = (log: Log): Promise<ReadonlyMap<string, Choice>> =>
   lastChoices(log, 'listPublication');
 
-export const coverageLogOf = (log: BracketSource): CoverageLog => ({
+export const coverageLogOf = (log: Log): CoverageLog => ({
   recordsSince: async function* (time) {
     const size = await log.size();
-    yield* log.leaves(await firstAt(log, time, size), size);
+    yield* log.leaves(await log.firstAt(time, size), size);
   },
   body: (hash) => bodyOf(log, hash),
   pause: () => Promise.resolve(),

@@ -8,11 +8,10 @@ import { deriveCoverage } from '#reporting/reports/coverage/derive.js';
 import { decodeCoverageStatement, windowOf } from '#evidence/coverage/statement.js';
 import { decodeDayStatements, digestOfStatements, treeOf } from '#evidence/coverage/tree.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import type { BracketSource } from '../evidence/bracket.js';
 import { bodyOf } from '../evidence/doubts-from-log.js';
-import { firstAt } from '../evidence/receipt.js';
 import type { ProgressCallback } from '../progress.js';
 import { coverageLogOf, recordsOfType } from './records.js';
+import type { Log } from '../../cluster-client/log/log.js';
 
 export interface VerifiedDay {
   readonly day: number;
@@ -24,12 +23,12 @@ export interface VerifiedDay {
 
 /** @param days both included @throws RpcError; ProofError */
 export async function* verifyCoverage(
-  log: BracketSource,
+  log: Log,
   trust: BundleTrust,
   days = { first: 0, last: Infinity },
   progress: ProgressCallback = () => undefined,
 ): AsyncGenerator<VerifiedDay> {
-  const start = await firstAt(log, windowOf(days.first).latest, await log.size());
+  const start = await log.firstAt(windowOf(days.first).latest, await log.size());
   const roots = (await recordsOfType(log, 'coverageRoot', start)).filter(
     ({ fields: { day } }) => days.first <= day && day <= days.last,
   );
@@ -46,7 +45,7 @@ export async function* verifyCoverage(
 }
 
 async function faultsOf(
-  log: BracketSource,
+  log: Log,
   trust: BundleTrust,
   record: StrictRecord<'coverageRoot'>,
 ): Promise<readonly string[]> {
@@ -73,7 +72,7 @@ async function faultsOf(
 }
 
 async function isConfirmed(
-  log: BracketSource,
+  log: Log,
   { derived, node }: StrictRecord<'coverageRoot'>,
   hash: Uint8Array,
 ): Promise<boolean> {

@@ -12,8 +12,8 @@ import {
 } from '#evidence/moment/anchors.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
 import { readAnchorRecord, type Anchor } from '../anchors.js';
-import { firstAt, type LogSource } from './receipt.js';
-import { nextRecords } from './without-index.js';
+import { scanning, NEARBY_LEAVES } from '../scanning.js';
+import { findRecords, type Log } from '../../cluster-client/log/log.js';
 
 /** Each service that works has its turn within this time after any other. */
 const ALL_SERVICES_WITHIN = DAY + HOUR;
@@ -24,7 +24,7 @@ const ALL_SERVICES_WITHIN = DAY + HOUR;
  * @throws RpcError
  */
 export async function anchorsFileFromLog(
-  log: LogSource,
+  log: Log,
   bracket: Uint8Array,
   roots: readonly Uint8Array[],
 ): Promise<Uint8Array | null> {
@@ -50,13 +50,14 @@ export async function anchorsFileFromLog(
 
 /** For each service, its first time-stamp that covers this leaf. */
 async function firstAnchorsAfter(
-  log: LogSource,
+  log: Log,
   index: number,
   roots: readonly Uint8Array[],
 ): Promise<readonly Anchor[]> {
   const byService = new Map<string, Anchor>();
   for (let start = index + 1, end = await log.size(); start < end;) {
-    const [next] = await nextRecords(log, { filter: { type: 'anchor' }, start, end, limit: 1 });
+    const search = { filter: { type: 'anchor' }, start, end, limit: 1, newest: false };
+    const [next] = await findRecords(scanning(log, NEARBY_LEAVES), search);
     if (next === undefined) break;
     start = next.index + 1;
     const record = readAnchorRecord(next.index, next.leaf);
@@ -64,7 +65,7 @@ async function firstAnchorsAfter(
     const verified = verifyAnchor(record, roots);
     if (typeof verified === 'string' || verified.tree.size <= index) continue;
     if (byService.size === 0)
-      end = await firstAt(log, (commonOf(recordOf(next.leaf)).time ?? 0n) + ALL_SERVICES_WITHIN, end);
+      end = await log.firstAt((commonOf(recordOf(next.leaf)).time ?? 0n) + ALL_SERVICES_WITHIN, end);
     byService.set(record.service, { ...record, ...verified });
   }
   return [...byService.values()];

@@ -11,7 +11,6 @@ import { hexOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { constantContentKey, contentKey, remembering } from '#base/caches/remember.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
 import type { TaiInterval } from '#base/time/types.js';
 import { taiOf, type UtcMoment } from '#evidence/answer/leap-seconds.js';
 import { readMeasurementRecord } from '#evidence/log/audit-records.js';
@@ -39,13 +38,12 @@ import {
   type FoundDeviceState,
 } from './bracket-search.js';
 import { memoize } from './cached-log.js';
-import { decodeLeaf, DeviceSearch, type SearchedLog } from './device-search.js';
+import { decodeLeaf, DeviceSearch } from './device-search.js';
 import { restrictionsAfter, restrictionsBetween, restrictionsUntil } from './late-restrictions.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf } from './leaf-proof.js';
-import { firstAt, receiptUnder, witnessedCheckpoint, type FetchedCheckpoint } from './receipt.js';
+import { receiptUnder, witnessedCheckpoint } from './receipt.js';
 import { TokenListFinder } from './lists/token-lists.js';
-
-export type BracketSource = SearchedLog & Pick<LogReader, 'body'>;
+import type { Log, FetchedCheckpoint } from '../../cluster-client/log/log.js';
 
 export interface MomentFiles {
   readonly bracket: Uint8Array;
@@ -85,7 +83,7 @@ const MAX_RECORDS = 8 * MAX_BRACKETS;
 /** Builds the brackets of one device from one log. Each moment gets its own search, but what the searches share is decoded and proven once. */
 export class BracketBuilder {
   readonly lists: TokenListFinder;
-  readonly #log: BracketSource;
+  readonly #log: Log;
   readonly #device: string;
   readonly #decode = remembering(decodeLeaf, constantContentKey, MAX_RECORDS);
   readonly #readStatement = remembering(statementIn, constantContentKey, MAX_BRACKETS);
@@ -96,7 +94,7 @@ export class BracketBuilder {
     MAX_BRACKETS,
   );
 
-  constructor(log: BracketSource, device: string) {
+  constructor(log: Log, device: string) {
     this.#log = log;
     this.#device = device;
     this.lists = new TokenListFinder(log, device);
@@ -141,12 +139,7 @@ export class BracketBuilder {
     let moment = 'read' in when ? when.read : when;
     for (let search = 1; ; search++) {
       const found = new BracketSearch(this.#device, moment, isSigner, this.#readStatement);
-      await found.read(
-        this.#newSearch(),
-        await firstAt(this.#log, moment.earliest, size),
-        size,
-        lastSequence,
-      );
+      await found.read(this.#newSearch(), await this.#log.firstAt(moment.earliest, size), size, lastSequence);
       const statements = found.audits.map(({ statement }) => statement);
       const stated = 'read' in when ? taiOf(when, statements) : when;
       const isSame = stated.earliest === moment.earliest && stated.latest === moment.latest;
@@ -158,7 +151,7 @@ export class BracketBuilder {
 
 /** The files for one moment alone. @throws as `BracketBuilder.momentFiles` */
 export const momentFilesFromLog = (
-  log: BracketSource,
+  log: Log,
   device: string,
   when: TaiInterval | UtcMoment,
   options?: BracketOptions,
@@ -181,7 +174,7 @@ function keyOfSelection({ note, members }: FetchedCheckpoint, selection: Selecti
 
 /** Fetches and verifies the proofs of the selected records under one checkpoint, and writes the two files. */
 async function prove(
-  reader: BracketSource,
+  reader: Log,
   published: FetchedCheckpoint,
   { main, further, indexes, units: hashes, moment }: Selection,
 ): Promise<Pick<MomentFiles, 'bracket' | 'supplement'>> {
@@ -304,7 +297,7 @@ function datingRecords({
 
 /** The leaves of the record that settles the answer, and of the restrictions that it counts. */
 async function laterRecords(
-  reader: SearchedLog,
+  reader: Log,
   search: DeviceSearch,
   { moment, chosen, audits }: BracketSearch,
   size: number,
@@ -317,7 +310,7 @@ async function laterRecords(
     : (inForce ?? audits.find(({ issued }) => issued <= moment.latest) ?? null);
   if (first === null) return [];
   const { standing, index } = first.records.measured;
-  const end = await firstAt(reader, settlesAt(moment, isByToken ? (after?.measured ?? null) : null), size);
+  const end = await reader.firstAt(settlesAt(moment, isByToken ? (after?.measured ?? null) : null), size);
   if (standing === null) return restrictionsUntil(search, index, end);
   const from = { index, restrictions: standing.restrictions };
   const settlement = await findSettlement(search, end, size);
@@ -359,7 +352,7 @@ function unitHashes({ chosen, nearest, standings, moment }: BracketSearch): read
 }
 
 /** Null if the device has no units, or if their detached body was erased. */
-async function readUnits(reader: BracketSource, hash: Uint8Array | null): Promise<SaltedUnits | null> {
+async function readUnits(reader: Log, hash: Uint8Array | null): Promise<SaltedUnits | null> {
   if (hash === null) return null;
   try {
     return await reader.body(hash);

@@ -2,13 +2,14 @@
 
 import { LruCache } from '#audit/lru-cache.js';
 import { hexOf } from '#base/bytes.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
-import type { BracketSource } from './bracket.js';
 import { FIRST_PAGE } from './device-search.js';
 import { ListBatches } from './lists/list-batches.js';
-import type { FetchedCheckpoint } from './receipt.js';
 import { searchOfToken } from './lists/token-lists.js';
+import type { Log, FetchedCheckpoint } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
+import type { Connection } from '../../cluster-client/connection.js';
+import { findLists } from '../../cluster-client/log/cluster-log.js';
 
 /** Documents in one folder were often stamped together, and share their audits and their list. */
 export const MAX_CACHED = 1_024;
@@ -34,20 +35,18 @@ export function memoize<Args extends readonly unknown[], T>(
   };
 }
 
-export interface CachedLog extends BracketSource {
-  readonly firstAt: LogReader['firstAt'];
-  readonly findPage: LogReader['findPage'];
+interface CachedLog extends Log {
   /** Names the device's tokens whose lists may be sought next, in their order. */
   readonly expect: (tokens: readonly TimeStampToken[]) => void;
 }
 
-export function cachedLog(reader: LogReader & Pick<BracketSource, 'scan'>, device: string): CachedLog {
-  const batches = new ListBatches(reader, device);
+export function cachedLog(connection: Connection, device: string): CachedLog {
+  const reader = openLog(connection, device);
+  const batches = new ListBatches((tokens, end) => findLists(connection, device, tokens, end));
   let newest: FetchedCheckpoint | undefined;
-  const proofsOfPages = new LruCache<string, Awaited<ReturnType<LogReader['inclusionProof']>>>(
-    MAX_PROOFS_OF_PAGES,
-  );
+  const proofsOfPages = new LruCache<string, Awaited<ReturnType<Log['inclusionProof']>>>(MAX_PROOFS_OF_PAGES);
   return {
+    ...reader,
     size: memoize(() => reader.size()),
     checkpoint: async (minSize = 0) =>
       newest !== undefined && newest.size >= minSize ? newest : (newest = await reader.checkpoint(minSize)),
@@ -56,18 +55,14 @@ export function cachedLog(reader: LogReader & Pick<BracketSource, 'scan'>, devic
         proofsOfPages.get(`${index}/${size}`) ?? reader.inclusionProof(index, size),
     ),
     body: memoize((hash: Uint8Array) => reader.body(hash), hexOf),
-    leaves: (start, end) => reader.leaves(start, end),
-    ...(reader.scan && { scan: reader.scan.bind(reader) }),
-    firstAt: (time, size) => reader.firstAt(time, size),
-    find: async (search) => {
-      const hash = search.filter.device === device ? search.tokens?.hash : undefined;
-      return (hash && (await batches.listsOf(hash, search.end))) ?? reader.find(search);
-    },
     expect: (tokens) => batches.expect(tokens.flatMap((token) => searchOfToken(token) ?? [])),
-    // A bracket proves five records of its first pages. Proofs that come with the pages halve the calls, which a node rations.
     findPage: async (search) => {
+      const hash = search.filter.device === device && search.start === 0 ? search.tokens?.hash : undefined;
+      const lists = hash && (await batches.listsOf(hash, search.end));
+      if (lists) return { entries: lists, next: null };
       if (newest === undefined || search.limit > FIRST_PAGE || search.tokens !== undefined)
         return reader.findPage(search);
+      // A bracket proves five records of its first pages. Proofs that come with the pages halve the calls, which a node rations.
       const proofSize = newest.size;
       const { entries, next } = await reader.findPage({ ...search, proofSize });
       for (const { index, leaf, path } of entries)

@@ -2,7 +2,8 @@
 
 import type { Connection } from '../../cluster-client/connection.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
+import type { Log } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { doubtsOfAudit } from '#reporting/history/audit-row.js';
 import { HOUR, taiNs, type TaiNs } from '#base/time/types.js';
 import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
@@ -41,7 +42,7 @@ export async function certificatesInDoubt(
     const { clients } = (await connection.call('ListClients', { device: '' })).value;
     const names = new Map(clients.map((client) => [client.device, nameOf(client)]));
     const ids = devices ?? [...names.keys()];
-    return { ...(await newestCertificatesInDoubt(new LogReader(connection), doubts, ids, budget)), names };
+    return { ...(await newestCertificatesInDoubt(openLog(connection), doubts, ids, budget)), names };
   } catch (error) {
     if (error instanceof RpcError) return null;
     throw error;
@@ -50,7 +51,7 @@ export async function certificatesInDoubt(
 
 /** Reads each doubt's period backwards in growing steps, and stops after the step that exceeds `budget` audits. */
 export async function newestCertificatesInDoubt(
-  log: Pick<LogReader, 'audits'>,
+  log: Log,
   doubts: readonly Doubt[],
   devices: readonly string[],
   budget: number,

@@ -3,12 +3,11 @@
  * are the same as those for an earlier token, and are answered from memory. So the evidence is what the token would get alone.
  */
 
-import type { IndexedLeaf, RecordSearch } from '../../cluster-client/log-reader.js';
 import { commonOf } from '#state-machine/records/index.js';
 import { HOUR } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import type { BracketSource } from './bracket.js';
-import { MAX_CACHED, memoize, type CachedLog } from './cached-log.js';
+import { MAX_CACHED, memoize } from './cached-log.js';
+import type { Log, IndexedLeaf, RecordSearch } from '../../cluster-client/log/log.js';
 
 /** Longer pages are rare, and would fill the memory. */
 const MAX_CACHED_PAGE = 32;
@@ -24,7 +23,7 @@ interface Gap {
 const timeOf = ({ leaf }: IndexedLeaf): bigint | undefined => commonOf(recordOf(leaf)).time;
 
 /** Its `firstAt` may answer too early, but never before the device's last record with an earlier time. */
-export function deviceLog(log: CachedLog, device: string): BracketSource {
+export function deviceLog(log: Log, device: string): Log {
   /** By a leaf at which a search for such a time can start. */
   const gaps = new Map<number, Gap>();
   const noteGap = (leaf: number, after: bigint | undefined, until: bigint | undefined): void => {
@@ -42,7 +41,7 @@ export function deviceLog(log: CachedLog, device: string): BracketSource {
     (search) => JSON.stringify(search),
   );
   /** The node's last answer to `firstAt`. The search that starts there shows how long the gap lasts. */
-  let told: { readonly leaf: number | null; readonly time: bigint } | undefined;
+  let told: { readonly leaf: number; readonly time: bigint } | undefined;
   return {
     ...log,
     findPage: async (search) => {

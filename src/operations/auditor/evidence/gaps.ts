@@ -2,9 +2,10 @@
 
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import type { Reason } from '#evidence/reasons/reason.js';
-import { indexProgressIn } from '#platform/wire/missing-history.js';
+import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError } from '../../cluster-client/errors.js';
+import { isCatchingUp } from '../../cluster-client/log/log.js';
 import { SearchCutShort } from './device-search.js';
 
 /** Null unless the error concerns only this token, so that the run can go on. */
@@ -18,6 +19,10 @@ export function reasonsOfGap(error: unknown): readonly Reason[] | null {
     return [{ code: 'SEVERAL_DEVICES' }, { code: 'NAME_THE_DEVICE' }];
   return null;
 }
+
+/** Whether the nodes refused a search that they will answer later. They never will if none of them has the old records. */
+export const isIndexAwaited = (error: unknown): error is RpcError =>
+  isCatchingUp(error) && isWorthRepeating(error);
 
 /** @param refusal of nodes that are still building their index */
 export function needsIndex(refusal: RpcError): JudgeNotReady {

@@ -4,18 +4,18 @@
  */
 
 import { clockFactsOf, correctionTypes, type CorrectionFact } from '../clock-charts/history.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { findingsOfCertificate, newestDoubts, type Findings } from '#evidence/answer/findings.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import type { CurrentDoubts } from './source.js';
-import { candidateLeaves } from './candidate-leaves.js';
 import { readCertificateRecord } from '#evidence/log/audit-records.js';
 import { ProofError } from './leaf-proof.js';
 import { viewRecord } from '../record-view.js';
+import { scanning, WHOLE_LOG } from '../scanning.js';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { eachRecord, type Log } from '../../cluster-client/log/log.js';
 
 /** Circular T has a value every five days; the values before and after an instant apply to it. */
 const CIRCULAR_T_S = 5n * 86_400n;
@@ -50,33 +50,26 @@ export function correctionAppliesTo(
 }
 
 /** Searches the log from the measurement on. */
-export async function readLaterFacts(
-  reader: LogReader,
-  certified: CertificateReference,
-): Promise<LaterFacts> {
+export async function readLaterFacts(reader: Log, certified: CertificateReference): Promise<LaterFacts> {
   const size = await reader.size();
   const corrections: CorrectionFact[] = [];
-  for await (const { index, leaf } of candidateLeaves(
-    reader,
-    { types: correctionTypes },
-    certified.serial,
-    size,
-  )) {
+  const log = scanning(reader, WHOLE_LOG);
+  for await (const { index, leaf } of eachRecord(log, { types: correctionTypes }, certified.serial, size)) {
     for (const fact of clockFactsOf(index, leaf)) {
       if (fact.kind === 'correction' && correctionAppliesTo(fact, certified)) corrections.push(fact);
     }
   }
-  return { confirmedBy: await findConfirmation(reader, certified, size), corrections };
+  return { confirmedBy: await findConfirmation(log, certified, size), corrections };
 }
 
 async function findConfirmation(
-  reader: LogReader,
+  reader: Log,
   certified: CertificateReference,
   size: number,
 ): Promise<string | null> {
   const { device, serial } = certified;
   const filter = { device, types: ['confirmation', 'certificate'] };
-  for await (const { leaf } of candidateLeaves(reader, filter, serial, size)) {
+  for await (const { leaf } of eachRecord(reader, filter, serial, size)) {
     const confirmedBy = confirmationOf(leaf, certified);
     // A confirmation precedes its certificate.
     if (confirmedBy !== null || readCertificateRecord(leaf)?.measurement === serial) return confirmedBy;

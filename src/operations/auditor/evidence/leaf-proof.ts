@@ -9,17 +9,14 @@ import type { ProvenLeaf } from '#evidence/log/receipt.js';
 import { formatTlogProof } from '#evidence/log/tlog-proof.js';
 import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import type { LogExcerpt } from '#evidence/moment/bracket.js';
-import type { IndexedLeaf, LogReader } from '../../cluster-client/log-reader.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
+import type { Log, IndexedLeaf } from '../../cluster-client/log/log.js';
 
 /** A proof that a node gave does not verify. */
 export class ProofError extends Error {
   override readonly name = 'ProofError';
   readonly code = 'PROOF_INVALID';
 }
-
-/** The part of a log reader that proofs need. */
-export type ProofSource = Pick<LogReader, 'checkpoint' | 'inclusionProof'>;
 
 export interface LeafProof {
   readonly leaf: Uint8Array;
@@ -32,11 +29,7 @@ export interface LeafProof {
 }
 
 /** @throws RpcError; ProofError if the node's answer does not verify */
-export async function proveLeaf(
-  reader: ProofSource,
-  index: number,
-  genesis: Genesis | null,
-): Promise<LeafProof> {
+export async function proveLeaf(reader: Log, index: number, genesis: Genesis | null): Promise<LeafProof> {
   const { note, members } = await reader.checkpoint(index + 1);
   const checkpoint = checkpointIn(note);
   if (genesis !== null) {
@@ -75,7 +68,7 @@ export const checkpointFields = ({
 
 /** Fetches a leaf and its path to the root of this checkpoint. @throws RpcError; ProofError if the path does not verify */
 export async function fetchProvenLeaf(
-  reader: ProofSource,
+  reader: Log,
   index: number,
   checkpoint: Checkpoint,
 ): Promise<ProvenLeaf> {

@@ -6,7 +6,6 @@
 import {
   readCertificateRecord,
   readMeasurementRecord,
-  recordOf,
   type CertificateRecord,
   type MeasurementRecord,
 } from '#evidence/log/audit-records.js';
@@ -15,40 +14,32 @@ import { readSignedData } from '#evidence/certificate/cms.js';
 import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import { encodeReceipt } from '#evidence/log/receipt.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { candidateLeaves, type WalkedLog } from './candidate-leaves.js';
-import { checkpointIn, fetchProvenLeaf, type ProofSource } from './leaf-proof.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
+import { checkpointIn, fetchProvenLeaf } from './leaf-proof.js';
 import { viewRecord } from '../record-view.js';
-import { commonOf } from '#state-machine/records/index.js';
-
-/** The audit log of a running node, or of a data directory. */
-export type LogSource = ProofSource & WalkedLog & Pick<LogReader, 'size'>;
-
-export type FetchedCheckpoint = Awaited<ReturnType<LogSource['checkpoint']>>;
+import { scanning, WHOLE_LOG } from '../scanning.js';
+import { eachRecord, type Log, type FetchedCheckpoint } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
+import type { Connection } from '../../cluster-client/connection.js';
 
 /** A record with its leaf index. */
 export type WithLeafIndex<T> = T & { readonly index: number };
 
 /** @throws RpcError NOT_FOUND if this audit was never certified; ProofError if the node's answer does not verify */
 export async function receiptOf(
-  reader: LogSource & Pick<LogReader, 'receipt'>,
+  connection: Connection,
   device: string,
   sequence: number,
 ): Promise<Uint8Array> {
   try {
-    return await reader.receipt(device, sequence);
+    return new Uint8Array((await connection.call('GetReceipt', { device, sequence })).value.receipt);
   } catch (error) {
     if (!(error instanceof RpcError) || error.reason !== 'NOT_FOUND') throw error;
-    return receiptFromLog(reader, device, sequence);
+    return receiptFromLog(openLog(connection, device), device, sequence);
   }
 }
 
 /** Builds the receipt from the two records in the log. @throws as `receiptOf` */
-export async function receiptFromLog(
-  reader: LogSource,
-  device: string,
-  sequence: number,
-): Promise<Uint8Array> {
+export async function receiptFromLog(reader: Log, device: string, sequence: number): Promise<Uint8Array> {
   const size = await reader.size();
   const measured = await findMeasurement(reader, device, sequence, size);
   // Only a pass is certified.
@@ -70,7 +61,7 @@ export interface CertifiedAudit {
 
 /** Builds the receipt of an audit under this checkpoint. @throws RpcError; ProofError if the node's answer does not verify */
 export async function receiptUnder(
-  reader: ProofSource,
+  reader: Log,
   { note, members }: Pick<FetchedCheckpoint, 'note' | 'members'>,
   { measured, issued }: CertifiedAudit,
 ): Promise<Uint8Array> {
@@ -91,7 +82,7 @@ export async function receiptUnder(
  * reads a few pages, or more if the device was absent for long, but never more than the whole log once.
  */
 async function findMeasurement(
-  reader: LogSource,
+  reader: Log,
   device: string,
   sequence: number,
   size: number,
@@ -108,42 +99,14 @@ async function findMeasurement(
   return null;
 }
 
-/** Finds the first leaf recorded at or after this time. Unless the node tells it, this is a binary search. */
-export async function firstAt(
-  reader: Pick<LogSource, 'leaves'> & Partial<Pick<LogReader, 'firstAt'>>,
-  time: bigint,
-  size: number,
-): Promise<number> {
-  const told = await reader.firstAt?.(time, size);
-  if (told != null) return told;
-  let low = 0;
-  let high = size;
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if ((await timeAt(reader, middle)) < time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-/** Cluster time of a record; 0 if it has none. */
-export async function timeAt(reader: Pick<LogSource, 'leaves'>, index: number): Promise<bigint> {
-  for await (const { leaf } of reader.leaves(index, index + 1)) return commonOf(recordOf(leaf)).time ?? 0n;
-  return 0n;
-}
-
 async function nextMeasurement(
-  reader: LogSource,
+  reader: Log,
   device: string,
   start: number,
   end: number,
 ): Promise<WithLeafIndex<MeasurementRecord> | null> {
-  for await (const { index, leaf } of candidateLeaves(
-    reader,
-    { device, types: ['measurement'] },
-    start,
-    end,
-  )) {
+  const filter = { device, types: ['measurement'] };
+  for await (const { index, leaf } of eachRecord(scanning(reader, WHOLE_LOG), filter, start, end)) {
     const record = readMeasurementRecord(leaf);
     if (record?.device === device) return { ...record, index };
   }
@@ -152,12 +115,17 @@ async function nextMeasurement(
 
 /** A measurement is soon followed by its certificate, or by the record that voids the audit. */
 async function findCertificate(
-  reader: LogSource,
+  reader: Log,
   { device, index: measurement }: WithLeafIndex<MeasurementRecord>,
   size: number,
 ): Promise<WithLeafIndex<CertificateRecord> | null> {
   const outcomes = { device, types: ['certificate', 'voided'] };
-  for await (const { index, leaf } of candidateLeaves(reader, outcomes, measurement + 1, size)) {
+  for await (const { index, leaf } of eachRecord(
+    scanning(reader, WHOLE_LOG),
+    outcomes,
+    measurement + 1,
+    size,
+  )) {
     const record = readCertificateRecord(leaf);
     if (record?.measurement === measurement) return { ...record, index };
     if (isVoiding(leaf, measurement)) return null;
@@ -177,7 +145,7 @@ function isVoiding(leaf: Uint8Array, measurement: number): boolean {
  * @param readNote `readCheckpoint`, which may remember its results
  */
 export async function witnessedCheckpoint(
-  reader: LogSource,
+  reader: Log,
   size: number,
   measurers: readonly string[],
   readNote = readCheckpoint,

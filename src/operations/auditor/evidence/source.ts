@@ -30,19 +30,20 @@ import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '#evide
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { fetchDoubtsFile, listDoubts } from '../../cluster-client/doubts.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
-import { SubscriberLogReader } from '../../cluster-client/subscriber-log-reader.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { ListAnchors } from './lists/anchored-lists.js';
 import { anchorsFileFromLog } from './anchors.js';
-import { BracketBuilder, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';
-import { cachedLog, type CachedLog } from './cached-log.js';
+import { BracketBuilder, type BracketOptions, type MomentFiles } from './bracket.js';
+import { cachedLog } from './cached-log.js';
 import { deviceLog } from './device-log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { ReadAhead } from './read-ahead.js';
-import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
-import { indexRefusalOf } from './without-index.js';
+import { receiptFromLog, receiptOf } from './receipt.js';
+import { isIndexAwaited } from './gaps.js';
+import { scanning, WHOLE_LOG } from '../scanning.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
+import type { Log } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 
 /** Without an index, a log is searched for doubts only if it can be read in about a minute. */
 const MAX_SEARCHED_LEAVES = 500_000;
@@ -78,7 +79,7 @@ export interface EvidenceSource {
   readonly receipt: (sequence: number) => Promise<Uint8Array>;
   readonly momentFiles: (when: MomentQuery['when'], options?: BracketOptions) => Promise<MomentFiles>;
   /** Names the tokens that will be asked about next, so that the source can search for their lists together. */
-  readonly expect?: CachedLog['expect'];
+  readonly expect?: (tokens: readonly TimeStampToken[]) => void;
   /** Makes later brackets follow the log as it is now. Absent for a copy of the log, which does not grow. */
   readonly catchUp?: () => void;
   /** The same source for another device; null if the caller may not read its evidence. */
@@ -89,9 +90,9 @@ export interface EvidenceSource {
   readonly listFile: (token: TimeStampToken) => Promise<Uint8Array>;
   readonly listAnchors: ListAnchors;
   /** The log of a cluster with its coverage statements. Null for a subscriber, who cannot read them, and for a copy, which has no index. */
-  readonly indexedLog: BracketSource | null;
+  readonly indexedLog: Log | null;
   /** Null for a subscriber, who cannot read the records that cause doubts. */
-  readonly wholeLog: (Parameters<typeof doubtsFromLog>[0] & LogSource) | null;
+  readonly wholeLog: Log | null;
   readonly genesisFile: () => Promise<Uint8Array>;
   /** Present for a copy of the log, whose evidence grows old. */
   readonly isCopy?: true;
@@ -108,10 +109,8 @@ export function clusterSource(
   client: Device & { readonly lastSequence: string },
 ): EvidenceSource {
   const { device, lastSequence } = client;
-  const reader = connection.isOfSubscriber
-    ? new SubscriberLogReader(connection, device)
-    : new LogReader(connection);
-  const log = cachedLog(reader, device);
+  const reader = openLog(connection, device);
+  const log = cachedLog(connection, device);
   const first = new BracketBuilder(deviceLog(log, device), device);
   let builder = first;
   const fetchFiles: EvidenceSource['momentFiles'] = (when, options) =>
@@ -120,7 +119,7 @@ export function clusterSource(
   return {
     device,
     name: nameOf(client),
-    receipt: (sequence) => receiptOf(reader, device, sequence),
+    receipt: (sequence) => receiptOf(connection, device, sequence),
     momentFiles: (when, options) =>
       options?.token
         ? ahead.read(options.token, (token) => fetchFiles(queryOfToken(token).when, { ...options, token }))
@@ -131,7 +130,7 @@ export function clusterSource(
       ahead.expect(tokens);
     },
     catchUp: () => {
-      builder = new BracketBuilder(deviceLog(cachedLog(reader, device), device), device);
+      builder = new BracketBuilder(deviceLog(cachedLog(connection, device), device), device);
       ahead = new ReadAhead();
     },
     ofDevice: async (id) => {
@@ -143,18 +142,17 @@ export function clusterSource(
     anchors: (bracket, roots) => anchorsFileFromLog(reader, bracket, roots),
     listFile: (token) => first.lists.fileOf(token),
     listAnchors: new ListAnchors(log),
-    indexedLog: connection.isOfSubscriber ? null : log,
-    wholeLog: connection.isOfSubscriber ? null : reader,
+    indexedLog: reader.isPartial ? null : log,
+    wholeLog: reader.isPartial ? null : reader,
     genesisFile: async () => new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
   };
 }
 
 export function directorySource(
-  log: BracketSource &
-    Parameters<typeof doubtsFileFromLog>[0] & {
-      readonly genesisFile: Uint8Array;
-      readonly devices?: readonly Device[];
-    },
+  log: Parameters<typeof doubtsFileFromLog>[0] & {
+    readonly genesisFile: Uint8Array;
+    readonly devices?: readonly Device[];
+  },
   client: Device,
 ): EvidenceSource {
   const builder = new BracketBuilder(log, client.device);
@@ -208,16 +206,17 @@ export async function currentDoubts(
   if (!fetched.ok && fetched.known !== undefined) return { fetched, inLog: fetched.known };
   if ((fetched.ok && isComplete(fetched.file)) || wholeLog === null) return { fetched, inLog: [] };
   const size = await wholeLog.size();
+  const isShort = size <= MAX_SEARCHED_LEAVES;
+  // Without them, the answer says that doubts are missing.
+  const unsearched = { fetched, inLog: [] };
+  if (wholeLog.isStored && !isShort) return unsearched;
   try {
-    const found = await doubtsFromLog(wholeLog, size, members, () => {
-      if (size > MAX_SEARCHED_LEAVES) throw new RpcError('NOT_FOUND', 'the log has no index');
-    });
+    const found = await doubtsFromLog(scanning(wholeLog, isShort ? WHOLE_LOG : 0), size, members);
     return { fetched, inLog: found.doubts() };
   } catch (error) {
-    if (!(error instanceof RpcError && error.reason === 'NOT_FOUND')) throw error;
-    // The answer then says that doubts are missing.
-    const indexRefusal = await indexRefusalOf(wholeLog);
-    return { fetched, inLog: [], ...(indexRefusal && { indexRefusal }) };
+    if (!isShort && isIndexAwaited(error)) return { ...unsearched, indexRefusal: error };
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return unsearched;
+    throw error;
   }
 }
 

@@ -13,7 +13,7 @@ import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { strictFieldsOf } from '#state-machine/records/index.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { CliError } from '../../cluster-client/errors.js';
-import { fromHistory } from '../../cluster-client/log-reader.js';
+import { findRecords, nullIfCatchingUp, type Log } from '../../cluster-client/log/log.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   assembleEvidence,
@@ -22,9 +22,7 @@ import {
   type CoverageRoot,
   type EvidenceParts,
 } from '../coverage/evidence-files.js';
-import type { BracketSource } from './bracket.js';
 import { memoize } from './cached-log.js';
-import { firstAt } from './receipt.js';
 import { verifiedListsFinder } from './lists/token-lists.js';
 
 /** A folder may hold ten years of documents in any order. */
@@ -36,9 +34,9 @@ const ROOTS_PER_CALL = 32;
  * @param logOf the log that expects the tokens of a device
  */
 export function statementJudge(
-  log: BracketSource,
+  log: Log,
   fetchDoubts: EvidenceParts['fetchDoubts'],
-  logOf: (device: string) => Promise<BracketSource | null>,
+  logOf: (device: string) => Promise<Log | null>,
   trust: BundleTrust,
   verifier: SignatureVerifier,
 ): (device: string, token: TimeStampToken) => Promise<Verdict | null> {
@@ -88,13 +86,15 @@ export function statementJudge(
 }
 
 /** Days are recorded in order, once they are due. A page has the roots of a month, which after a backlog may all be of earlier days. */
-function rootFinder(log: BracketSource): (day: number) => Promise<CoverageRoot | null> {
+function rootFinder(log: Log): (day: number) => Promise<CoverageRoot | null> {
   const roots = new Map<number, CoverageRoot | null>();
   const fetchUpTo = async (day: number): Promise<void> => {
     const end = await log.size();
-    for (let start = await firstAt(log, dueAt(day), end); start < end;) {
+    for (let start = await log.firstAt(dueAt(day), end); start < end;) {
       const search = { filter: { type: 'coverageRoot' }, start, end, limit: ROOTS_PER_CALL, newest: false };
-      const found = ((await fromHistory(() => log.find?.(search))) ?? []).map(({ index, leaf }) => ({
+      // Without a root the judge gives no verdict, and a bracket answers instead.
+      const records = await findRecords(log, search).catch(nullIfCatchingUp);
+      const found = (records ?? []).map(({ index, leaf }) => ({
         index,
         fields: strictFieldsOf('coverageRoot', recordOf(leaf) ?? new Map(), index),
       }));

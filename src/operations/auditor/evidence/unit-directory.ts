@@ -14,15 +14,15 @@ import { encode } from '#base/cbor.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { fetchClients } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
 import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
+import { findRecords, type Log } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
 import type { ProgressCallback } from '../progress.js';
 import { memoize } from './cached-log.js';
-import { needsIndex } from './gaps.js';
-import { askIndex } from './without-index.js';
+import { needsIndex, isIndexAwaited } from './gaps.js';
 
 /** A device, and the hash of a list of units that it has or had. */
 interface UnitsOfDevice {
@@ -41,30 +41,30 @@ export interface UnitDirectory<Device> {
    */
   readonly withEarlierUnits?: () => Promise<UnitDirectory<Device> | JudgeNotReady>;
   /** Present for a subscriber, who sees only its own devices. Another subscriber may have had any of the units at another time. */
-  readonly isOfSubscriber?: true;
+  readonly isPartial?: true;
   /** A list of units is erased or cannot be found, so a device may have had any of the units unseen. */
   readonly lacksLists?: boolean;
 }
 
 /** A subscriber gets the units of its own devices only. */
 export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirectory<Client__Output>> {
-  const { connection } = access;
-  const reader = new LogReader(connection);
+  const reader = openLog(access.connection);
   const clients = await fetchClients(access, '');
   const read = async (earlier: readonly UnitsOfDevice[]): Promise<UnitDirectory<Client__Output>> => ({
     ...(await readDirectory(clients, [...clients, ...earlier], reader)),
-    ...(connection.isOfSubscriber && { isOfSubscriber: true }),
+    ...(reader.isPartial && { isPartial: true }),
   });
   const seekAll = async (): Promise<UnitDirectory<Client__Output> | JudgeNotReady> => {
-    const all = await askIndex(async () =>
-      read(connection.isOfSubscriber ? await ownUnitLists(access) : await unitListsInIndex(reader)),
-    );
-    if (all instanceof RpcError) return needsIndex(all);
-    return all ?? { ...(await read([])), lacksLists: true };
+    try {
+      return await read(reader.isPartial ? await ownUnitLists(access) : await unitListsInIndex(reader));
+    } catch (error) {
+      if (isIndexAwaited(error)) return needsIndex(error);
+      throw error;
+    }
   };
   const withEarlierUnits = memoize(seekAll);
   // The first such question of a subscriber can make a node search its whole history, so it waits until a token needs the answer.
-  const all = connection.isOfSubscriber ? null : await withEarlierUnits();
+  const all = reader.isPartial ? null : await withEarlierUnits();
   if (all !== null && !(all instanceof JudgeNotReady)) return all;
   return { ...(await read([])), withEarlierUnits };
 }
@@ -118,16 +118,13 @@ async function ownUnitLists({ connection }: ClusterAccess): Promise<readonly Uni
   return value.unitLists;
 }
 
-async function unitListsInIndex(reader: Pick<LogReader, 'find' | 'size'>): Promise<readonly UnitsOfDevice[]> {
+async function unitListsInIndex(reader: Log): Promise<readonly UnitsOfDevice[]> {
   const range = { start: 0, end: await reader.size(), limit: Infinity, newest: false };
-  const found = await reader.find({ filter: { type: 'units' }, ...range });
+  const found = await findRecords(reader, { filter: { type: 'units' }, ...range });
   return found.map(({ leaf }) => unitListIn(leaf)).filter((list) => list !== null);
 }
 
-async function unitListsInLeaves(
-  log: Pick<StoredLog, 'size' | 'leaves'>,
-  onProgress?: ProgressCallback,
-): Promise<readonly UnitsOfDevice[]> {
+async function unitListsInLeaves(log: Log, onProgress?: ProgressCallback): Promise<readonly UnitsOfDevice[]> {
   // Decoding would take most of the time, and few leaves have the name of this type in them.
   const type = Buffer.from(encode('units'));
   const lists: UnitsOfDevice[] = [];
@@ -149,7 +146,7 @@ function unitListIn(leaf: Uint8Array): UnitsOfDevice | null {
 async function readDirectory<Device extends { readonly device: string }>(
   devices: readonly Device[],
   lists: readonly UnitsOfDevice[],
-  reader: Pick<LogReader, 'body'>,
+  reader: Log,
 ): Promise<UnitDirectory<Device>> {
   const certificates = new Map<string, UnitCertificate>();
   const holders = new Map<string, Set<string>>();
@@ -173,10 +170,7 @@ async function readDirectory<Device extends { readonly device: string }>(
 }
 
 /** Null if the list is erased. */
-async function readUnits(
-  reader: Pick<LogReader, 'body'>,
-  hash: Uint8Array,
-): Promise<readonly UnitCertificate[] | null> {
+async function readUnits(reader: Log, hash: Uint8Array): Promise<readonly UnitCertificate[] | null> {
   try {
     return unitCertificatesIn((await reader.body(hash)).body);
   } catch (error) {

@@ -70,13 +70,13 @@ export class UnitHolders<Device> {
       joint: null,
       fromLog: { ...one.fromLog, tokenKey, hasNoHolder },
     });
-    const { isOfSubscriber, lacksLists } = this.#complete ?? this.#first;
+    const { isPartial, lacksLists } = this.#complete ?? this.#first;
     const reporting = found.find((one) => tokenKey && reportsTheft(one, tokenKey, this.#shared));
     // A subscriber cannot tell a unit that was removed from a unit that moved to another subscriber, whose token may be good.
-    if (isOfSubscriber && reporting === undefined)
+    if (isPartial && reporting === undefined)
       if (found.some((one) => saysNo(knowing(one, true), token, this.#shared))) return null;
     const chosen = reporting ?? found.find((one) => !lackedUnit(one)) ?? found[0];
-    return chosen === undefined ? null : knowing(chosen, !isOfSubscriber && lacksLists !== true);
+    return chosen === undefined ? null : knowing(chosen, !isPartial && lacksLists !== true);
   }
 
   /** All units that are known so far. */

@@ -20,10 +20,11 @@ import { jsonOf } from '#reporting/compliance/core/table-json.js';
 import { decodeTexts } from '#state-machine/register/texts.js';
 import { formatTlogProof } from '#evidence/log/tlog-proof.js';
 import { verifyGenesis } from '#evidence/genesis.js';
-import { checkpointIn, fetchProvenLeaf, type ProofSource } from '../evidence/leaf-proof.js';
+import { checkpointIn, fetchProvenLeaf } from '../evidence/leaf-proof.js';
 import { viewRecord } from '../record-view.js';
 import { languages, type Language } from '#base/language.js';
 import { diagramOf } from './diagram.js';
+import type { Log } from '../../cluster-client/log/log.js';
 
 export const MANIFEST = 'MANIFEST';
 
@@ -34,7 +35,7 @@ export interface KeptDocument {
   readonly leaf: number;
 }
 
-export interface ExportSource extends ProofSource {
+export interface ExportSource extends Log {
   readonly genesis: Uint8Array;
   /** Resolves to null if the document was erased. */
   document(hash: Uint8Array): Promise<KeptDocument | null>;
@@ -177,7 +178,7 @@ async function writeEntry(
 }
 
 /** @param leaves ascending */
-async function writeRecords(folder: Folder, leaves: readonly number[], log: ProofSource): Promise<void> {
+async function writeRecords(folder: Folder, leaves: readonly number[], log: Log): Promise<void> {
   const { note, members } = await log.checkpoint((leaves.at(-1) ?? 0) + 1);
   const checkpoint = checkpointIn(note);
   folder.write('checkpoint', note);

@@ -12,14 +12,14 @@ import { matchingRecords, SubjectList } from '#reporting/history/subject-list.js
 import { historyDirectoryOf, SegmentFiles } from '#node/store/index.js';
 import { isDamage } from '#node/store/history-files/segment-files.js';
 import { leafHash } from '#evidence/log/merkle.js';
-import type { DirectoryLog } from './log.js';
+import type { Log } from '../../cluster-client/log/log.js';
 
 type Index = Pick<Segment, 'leavesAbout'>;
 
 const picker = new CborKeyPicker(subjectKeys);
 
 export class CopiedHistory {
-  readonly #log: Pick<DirectoryLog, 'leaves' | 'page'>;
+  readonly #log: Log;
   readonly #size: number;
   readonly #length: number;
   readonly #files: SegmentFiles;
@@ -30,12 +30,7 @@ export class CopiedHistory {
    * @param size the number of leaves to search
    * @param length leaves per segment
    */
-  constructor(
-    directory: string,
-    log: Pick<DirectoryLog, 'leaves' | 'page'>,
-    size: number,
-    length = SEGMENT_LEAVES,
-  ) {
+  constructor(directory: string, log: Log, size: number, length = SEGMENT_LEAVES) {
     this.#log = log;
     this.#size = size;
     this.#length = length;

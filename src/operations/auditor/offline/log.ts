@@ -17,19 +17,15 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { copyInto, requireDataDirectory } from './copy.js';
 import { addLastRecords, type LedgerState } from './last-records.js';
 import { checkpointIn } from '../evidence/leaf-proof.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
-import type { LogSource } from '../evidence/receipt.js';
 import { isArchive } from '#node/store/archive/reader.js';
 import { openArchiveLog } from '../archive/log.js';
 import type { DoubtKeeper } from '../evidence/doubts-from-log.js';
-import { ledgerLog, type LedgerLog } from './ledger-log.js';
+import { ledgerLog } from './ledger-log.js';
 import { withScratch } from './scratch.js';
-
-/** What can be read of a log without a running node. */
-export type DirectoryLog = LogSource & Pick<LogReader, 'page' | 'body'>;
+import type { Log } from '../../cluster-client/log/log.js';
 
 /** The log of a copied data directory, a backup or an archive. */
-export interface StoredLog extends DirectoryLog, LedgerLog {
+export interface StoredLog extends Log {
   /** People know devices by name, and the log has only ids. */
   readonly devices: readonly NamedDevice[];
   readonly stateMachine: DoubtKeeper;
@@ -122,23 +118,24 @@ async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
       byToken: tokenAudit !== undefined,
       units: standing?.units ?? null,
     })),
-    ...ledgerLog(ledger),
-    // The store gives the first checkpoint of a size, and a caller that names no size wants the newest.
-    checkpoint: async (minSize = published) => {
-      const note = await promisifyCall<Uint8Array | null>((done) => store.readCheckpoint(minSize, done));
-      const covered = note === null ? Infinity : checkpointIn(note).size;
-      if (note === null || covered > size)
-        throw new RpcError('NOT_YET_PUBLISHED', 'no checkpoint in this directory covers the record');
-      const steps = stateMachine.membershipSteps(covered);
-      const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
-      return { note, size: covered, members };
-    },
-    body: async (hash) => {
-      const found =
-        bodies.get(hexOf(hash)) ??
-        (await promisifyCall<DetachedBody | null>((done) => store.readBody(hash, done)));
-      if (found === null) throw new RpcError('NOT_FOUND', 'this body is not in the directory');
-      return { salt: found.salt, body: found.bytes };
-    },
+    ...ledgerLog(ledger, {
+      // The store gives the first checkpoint of a size, and a caller that names no size wants the newest.
+      checkpoint: async (minSize = published) => {
+        const note = await promisifyCall<Uint8Array | null>((done) => store.readCheckpoint(minSize, done));
+        const covered = note === null ? Infinity : checkpointIn(note).size;
+        if (note === null || covered > size)
+          throw new RpcError('NOT_YET_PUBLISHED', 'no checkpoint in this directory covers the record');
+        const steps = stateMachine.membershipSteps(covered);
+        const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
+        return { note, size: covered, members };
+      },
+      body: async (hash) => {
+        const found =
+          bodies.get(hexOf(hash)) ??
+          (await promisifyCall<DetachedBody | null>((done) => store.readBody(hash, done)));
+        if (found === null) throw new RpcError('NOT_FOUND', 'this body is not in the directory');
+        return { salt: found.salt, body: found.bytes };
+      },
+    }),
   };
 }

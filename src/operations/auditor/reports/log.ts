@@ -7,8 +7,8 @@ import type { ReportLog } from '#reporting/reports/derive.js';
 import type { ReadBody } from '#reporting/reports/log-names.js';
 import type { Month } from '#base/time/month.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import type { DirectoryLog } from '../offline/log.js';
 import type { Connection } from '../../cluster-client/connection.js';
+import type { Log } from '../../cluster-client/log/log.js';
 
 export interface ReportSource {
   readonly size: number;
@@ -24,14 +24,13 @@ export interface ReportSource {
 const PAGE = 256;
 
 export async function clusterReportSource(connection: Connection): Promise<ReportSource> {
-  const { LogReader } = await import('../../cluster-client/log-reader.js');
+  const { openLog } = await import('../../cluster-client/log/open-log.js');
   const { withinRate } = await import('../../cluster-client/retry.js');
   const { fetchDocument } = await import('../../cluster-client/documents.js');
   const { withIndexedRecords } = await import('./found-records.js');
-  const reader = new LogReader(connection);
+  const reader = openLog(connection);
   const scanned = await scannedReportSource({
-    size: () => reader.size(),
-    body: (hash) => reader.body(hash),
+    ...reader,
     // The search for outages asks for thousands of single leaves, faster than a node allows.
     page: (start, count) => withinRate(() => reader.page(start, count)),
   });
@@ -44,9 +43,7 @@ export async function clusterReportSource(connection: Connection): Promise<Repor
   };
 }
 
-export async function scannedReportSource(
-  log: Pick<DirectoryLog, 'size' | 'page' | 'body'>,
-): Promise<ReportSource> {
+export async function scannedReportSource(log: Log): Promise<ReportSource> {
   const { scannedLog } = await import('#reporting/reports/scan.js');
   // A search by time reads single leaves; everything else reads whole pages.
   const read = (start: number, count: number) => log.page(start, count === 1 ? 1 : PAGE);

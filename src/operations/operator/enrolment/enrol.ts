@@ -25,7 +25,8 @@ import { certificateRequestIn } from './certificate-request.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { identityOf, readCertificateFile } from '../../cluster-client/credentials.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
+import { findRecords } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { isPlainClock, plainClockCommand } from '../plain-clock.js';
 import { readFileOf } from '../trust.js';
 import { requestedUnits } from '../units.js';
@@ -125,9 +126,11 @@ export async function awaitsUnits(
   if (known.units.length > 0) return false;
   if (Number(known.lastSequence) === 0) return true;
   if (units.length === 0) return false;
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const filter = { type: 'units', device: known.device };
-  return (await log.find({ filter, start: 0, end: await log.size(), limit: 1, newest: true })).length === 0;
+  return (
+    (await findRecords(log, { filter, start: 0, end: await log.size(), limit: 1, newest: true })).length === 0
+  );
 }
 
 /** @throws IssueRefusedError */

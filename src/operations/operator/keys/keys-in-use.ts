@@ -14,7 +14,8 @@ import { fetchCurrentStatus, fingerprintOf } from '../../cluster-client/answers.
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
+import { findRecords } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { fetchChains } from '../orders/root-checks.js';
 
 type Use = readonly [spki: Uint8Array | null | undefined, use: string];
@@ -57,13 +58,13 @@ async function keysOfMembers(access: ClusterAccess, genesis: Genesis): Promise<r
   const status = await fetchCurrentStatus(connection);
   // Until a change is attested, the keys of those who come and of those who go are both needed.
   if (status.membershipPending || !status.membershipAttested) throw new Error('its members are changing');
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const end = Number(status.logSize);
   const { members, note } = await log.checkpoint(end);
   const followed = membersOf(genesis, members, note);
   if (!followed.ok) throw new Error(followed.detail);
   const filter = { type: 'issuerRenewed' };
-  const renewals = await log.find({ filter, start: 0, end, limit: Infinity, newest: false });
+  const renewals = await findRecords(log, { filter, start: 0, end, limit: Infinity, newest: false });
   const renewed = renewals.map(({ leaf }) => recordAs('issuerRenewed', recordOf(leaf)));
   const chains = await fetchChains(access);
   return followed.membership.members.flatMap(({ id, logKey, issuingKey, tlsKey }): Use[] => [

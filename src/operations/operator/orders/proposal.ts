@@ -40,11 +40,11 @@ export async function fetchProposal(connection: Connection, leaf: number): Promi
       'NOT_WAITING',
       `leaf ${leaf} is not an order that waits for signatures; taactl approval list shows their numbers`,
     );
-  const { LogReader } = await import('../../cluster-client/log-reader.js');
+  const { openLog } = await import('../../cluster-client/log/open-log.js');
   const { decodeOrderStatement } = await import('#state-machine/orders/index.js');
   const record = new CborReader(map, 'orderProposed');
   const hash = record.optionalBytes('statementHash');
-  const statement = hash === undefined ? null : (await new LogReader(connection).body(hash)).body;
+  const statement = hash === undefined ? null : (await openLog(connection).body(hash)).body;
   const signed: SignedOrder =
     statement === null
       ? readSignedOrder(record)
@@ -96,11 +96,11 @@ async function signerKeyOf(connection: Connection, signed: SignedOrder): Promise
  */
 export async function fetchAttachment(connection: Connection, order: Order): Promise<Uint8Array | null> {
   const { detailsOf } = await import('#state-machine/orders/index.js');
-  const { LogReader } = await import('../../cluster-client/log-reader.js');
+  const { openLog } = await import('../../cluster-client/log/open-log.js');
   const hash = detailsOf(order);
   if (hash === null) return null;
   try {
-    const { salt, body } = await new LogReader(connection).body(hash);
+    const { salt, body } = await openLog(connection).body(hash);
     if (equalBytes(saltedHash(salt, body), hash)) return body;
   } catch (error) {
     if (RpcError.from(error).reason === 'NOT_FOUND') return null;
@@ -114,8 +114,8 @@ export async function fetchAttachment(connection: Connection, order: Order): Pro
 }
 
 export async function fetchRecord(connection: Connection, leaf: number): Promise<CborMap> {
-  const { LogReader } = await import('../../cluster-client/log-reader.js');
-  const [bytes] = await new LogReader(connection).page(leaf, 1);
+  const { openLog } = await import('../../cluster-client/log/open-log.js');
+  const [bytes] = await openLog(connection).page(leaf, 1);
   const record = bytes === undefined ? null : decode(bytes);
   if (record !== null && isMap(record)) return record;
   throw new CliError(exitCodes.failed, 'BEYOND_LOG', `there is no record at leaf ${leaf}`);

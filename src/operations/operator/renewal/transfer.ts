@@ -15,12 +15,12 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess, Connection } from '../../cluster-client/connection.js';
 import { fetchGenesis } from '../enrolment/enrol.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
 import { checkOrder, requireAccepted } from '../orders/acceptance.js';
 import { prepareOrder, signOrder, submitSigned } from '../submit-order.js';
 import { describeCertificate, renewedEnd, type HolderCertificate } from './certificates.js';
 import { fetchFreshExpiries } from './list.js';
 import { fetchCurrentStatus } from '../../cluster-client/answers.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 
 const DEADLINE_MS = 60_000;
 /** As many as `PutCertificates` takes. */
@@ -180,7 +180,7 @@ const approvalCommand = (leaf: string, statement: Uint8Array): string =>
 async function findWaiting(connection: Connection, certificate: Uint8Array): Promise<string | null> {
   const { orders } = (await connection.call('ListWaitingOrders', {})).value;
   for (const { leafIndex } of orders.filter(({ command }) => command === 'renewIssuer')) {
-    const [leaf] = await new LogReader(connection).page(Number(leafIndex), 1);
+    const [leaf] = await openLog(connection).page(Number(leafIndex), 1);
     const statement = leaf && commonOf(recordOf(leaf)).statement;
     if (statement !== undefined && Buffer.from(statement).includes(Buffer.from(certificate)))
       return approvalCommand(leafIndex, statement);

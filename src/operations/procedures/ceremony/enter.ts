@@ -12,7 +12,8 @@ import { requireVersion } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { documentOf } from '../../cluster-client/documents.js';
 import { usageError } from '../../cluster-client/errors.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
+import { findRecords } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { fetchEntries } from '../../operator/register/entries.js';
 import { sendDocuments, textsDocument } from '../../operator/register/entry-documents.js';
 import { fetchOpenedNumbers } from '../../operator/register/steps.js';
@@ -81,9 +82,15 @@ async function recordMinutes(access: ClusterAccess, signed: SignedMinutes): Prom
   const { connection } = access;
   const order: Order = { command: 'recordCeremony', minutes: encodeSignedMinutes(signed) };
   await requireVersion(connection, order);
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const filter = { type: 'keyCeremony' };
-  const records = await log.find({ filter, start: 0, end: await log.size(), limit: SEARCHED, newest: true });
+  const records = await findRecords(log, {
+    filter,
+    start: 0,
+    end: await log.size(),
+    limit: SEARCHED,
+    newest: true,
+  });
   const same = records.find(({ leaf }) => {
     const minutes = recordAs('keyCeremony', recordOf(leaf))?.minutes;
     return minutes !== undefined && equalBytes(decodeSignedMinutes(minutes).body, signed.body);

@@ -10,7 +10,6 @@ import { nodeVerifier } from '#base/crypto.js';
 import { allowsRecovery } from '#node/runtime/backup/keys.js';
 import { formatUpTo } from '#node/runtime/backup/index.js';
 import { openVerifiedBackup, restoreInto } from '#node/runtime/backup/restore.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
 import { readLogKey } from '../../operator/recovery-file.js';
 import { readPassphrase } from '#platform/pki/key-store.js';
 import type { SynchronousSigner } from '#platform/pki/signer.js';
@@ -25,6 +24,7 @@ import type { Membership } from '#evidence/members/membership.js';
 import { verifyConsistency } from '#evidence/log/merkle.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { usageError } from '../../cluster-client/errors.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 
 export interface RestoreDrillOptions {
@@ -75,7 +75,7 @@ export async function restoreDrill(
 
 async function requirePrefixOfLog({ connection, note }: DrillContext, { ledger }: State): Promise<void> {
   const { size, root } = ledger.head();
-  const reader = new LogReader(connection);
+  const reader = openLog(connection);
   const newest = readCheckpoint((await reader.checkpoint()).note)?.checkpoint;
   const isPrefix =
     newest !== undefined &&

@@ -4,11 +4,12 @@
  */
 
 import type { Connection, ClusterAccess } from '../../cluster-client/connection.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
 import { readCertificateRecord } from '#evidence/log/audit-records.js';
 import type { GetStatusResponse__Output as Status } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { resolveSites, fetchKnownNames } from '../../operator/register/entry-names.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
+import { findRecords } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 
 /** A site that is cut off does not refuse connections, so calls to it must time out. */
@@ -83,7 +84,7 @@ async function awaitServiceWithout(
   });
   note(`${site} is gone; ${leader.node} leads, in term ${leader.term}, at ${leader.logSize} records`);
   const took = stopwatch();
-  const reader = new LogReader(connection);
+  const reader = openLog(connection);
   const start = Number(leader.logSize);
   const { index } = await until(
     `a certificate without ${site}; is a TSA being audited?`,
@@ -94,7 +95,7 @@ async function awaitServiceWithout(
       if (!isGone(seen, site))
         throw drillFailed(`${site} came back before a certificate was issued without it`);
       const end = Number(seen.leader.publishedSize);
-      const [newest] = await reader.find({
+      const [newest] = await findRecords(reader, {
         filter: { type: 'certificate' },
         start,
         end,

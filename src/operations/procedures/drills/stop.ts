@@ -4,13 +4,14 @@
  */
 
 import type { Order } from '#state-machine/orders/index.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import { deviceTarget } from '../../operator/orders/target.js';
 import { fetchEntry } from '../../operator/register/entries.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
+import { findRecords } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
@@ -102,10 +103,10 @@ async function stopAndRelease(stopping: StopContext): Promise<void> {
   const took = stopwatch();
   const { leaf: stop } = await order(method.stop).catch(warnMayBeStopped(stopping));
   note(`the ${method.name} is on record (leaf ${stop})`);
-  const reader = new LogReader(connection);
+  const reader = openLog(connection);
   const first = async (type: string, start: number) => {
     const query = { filter: { type, device }, start, end: await reader.size(), limit: 1, newest: false };
-    return (await reader.find(query))[0]?.index ?? null;
+    return (await findRecords(reader, query))[0]?.index ?? null;
   };
   let isReleased: boolean;
   try {
@@ -136,9 +137,9 @@ async function release(stopping: StopContext, stop: number): Promise<boolean> {
 /** Closes the incident that the stop opened, if any. */
 async function closeIncident(context: DrillContext, stop: number): Promise<void> {
   const { connection, note, order } = context;
-  const reader = new LogReader(connection);
+  const reader = openLog(connection);
   const query = { filter: { type: 'incident' }, start: stop, limit: 1, newest: false };
-  const [found] = await reader.find({ ...query, end: await reader.size() });
+  const [found] = await findRecords(reader, { ...query, end: await reader.size() });
   const record = found === undefined ? null : recordOf(found.leaf);
   const incident = recordAs('incident', record);
   const number = incident?.because === stop ? incident.entry : undefined;

@@ -5,7 +5,6 @@ import { HOLD_REASON } from '#state-machine/recovery/hold.js';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
 import { EVERYBODY } from '#state-machine/register/entry.js';
 import { taiNs, type TaiNs, NS_PER_S } from '#base/time/types.js';
 import type { People } from '#evidence/members/people.js';
@@ -24,6 +23,7 @@ import { fingerprintOf } from '../../cluster-client/answers.js';
 import { fetchPeople } from '../../operator/orders/approvers.js';
 import { utc } from '../../operator/time-text.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { commonOf } from '#state-machine/records/index.js';
 
 export interface DeviceFindings {
@@ -87,7 +87,7 @@ export async function collectFindings(
       'the cluster has never been recovered, so no device is held',
     );
   const { recovery } = surviving;
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const evidence = await readKeptFiles(log, kept);
   const state = kept && (await stateUnlessIndexed(log, surviving));
   // An old record may have come from a member that has not caught up.

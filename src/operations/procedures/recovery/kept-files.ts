@@ -12,7 +12,7 @@ import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { isSystemFolder } from '#base/system-folders.js';
 import { usageError } from '../../cluster-client/errors.js';
-import type { IndexedLeaf, LogReader } from '../../cluster-client/log-reader.js';
+import type { Log, IndexedLeaf } from '../../cluster-client/log/log.js';
 import { readFileOf } from '../../operator/trust.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { decodeEvidenceFile } from '#evidence/coverage/file.js';
@@ -26,8 +26,6 @@ import { decodeReceipt } from '#evidence/log/receipt.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { KeyReport } from './lost-reports.js';
-
-type Log = Pick<LogReader, 'size' | 'leaves'>;
 
 /** Files and directories that people have kept, and the genesis by which they are verified. */
 export interface KeptFiles {
@@ -124,6 +122,7 @@ export async function readKeptFiles(cluster: Log, kept: KeptFiles | null): Promi
 
 /** The cluster's log, whose failures must never be taken for faults of a file. */
 export const comparing = (size: number, cluster: Log): Log => ({
+  ...cluster,
   size: () => Promise.resolve(size),
   async *leaves(start, end) {
     try {

@@ -3,11 +3,9 @@
  * refused keys of its device, so a receipt shows that some of those are lost, though not which.
  */
 
-import { pastRecords } from '../../auditor/evidence/history-queries.js';
 import { equalBytes } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier } from '#base/crypto.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
 import type { TaiNs } from '#base/time/types.js';
 import { readDeviceHistory, readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js';
 import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
@@ -24,6 +22,8 @@ import {
 } from './kept-files.js';
 import type { Fork, SurvivingState } from './surviving-state.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
+import { findRecords, type Log, type IndexedLeaf } from '../../cluster-client/log/log.js';
+import { scanning, WHOLE_LOG } from '../../auditor/scanning.js';
 
 /** The certified audits of one device that have a receipt and are not in the log. */
 export interface LostAudits {
@@ -48,15 +48,13 @@ interface LostAudit {
   readonly restrictions: number;
 }
 
-type Log = Pick<LogReader, 'size' | 'leaves'>;
-
 /**
  * @param evidence its receipts are read, and those that cannot be compared are noted in it
  * @returns the lost audits by device id
  * @throws CliError for a file that does not verify
  */
 export async function lostReceipts(
-  cluster: LogReader,
+  cluster: Log,
   evidence: KeptEvidence,
   kept: KeptFiles,
   { forks, state }: Pick<SurvivingState, 'forks' | 'state'>,
@@ -147,11 +145,11 @@ function forkToCompare(forks: readonly Fork[], measuredAt: TaiNs): Fork {
  * later, so it holds only for a device without a restriction since. Nearly every device has its hold right after the recovery.
  */
 class RestrictionCounter {
-  readonly #unread: ReturnType<Log['leaves']>;
+  readonly #unread: AsyncGenerator<IndexedLeaf>;
   readonly #present: Readonly<Record<string, number>>;
   readonly #counts = new Map<string, number>();
   /** Kept, because a generator that has thrown looks like one that has ended. */
-  #lastRead: ReturnType<ReturnType<Log['leaves']>['next']> | null = null;
+  #lastRead: Promise<IteratorResult<IndexedLeaf>> | null = null;
 
   constructor(log: Log, recovery: number, { logSize, restrictions }: NonNullable<SurvivingState['state']>) {
     this.#unread = log.leaves(recovery, Number(logSize));
@@ -174,15 +172,17 @@ class RestrictionCounter {
 }
 
 /** The number of the last restriction of the device before this leaf. */
-async function restrictionsBefore(log: LogReader, device: string, end: number): Promise<number> {
+async function restrictionsBefore(log: Log, device: string, end: number): Promise<number> {
   let count = 0;
   for (const type of ['stopOrder', 'stopRelease', 'credential', 'measurement']) {
     // Keys that were added or restored are records of the type `credential`, too, and have no number.
-    const records = await pastRecords(
-      log,
-      { filter: { type, device }, start: 0, end, limit: type === 'measurement' ? 1 : 256, newest: true },
-      () => undefined,
-    );
+    const records = await findRecords(scanning(log, WHOLE_LOG), {
+      filter: { type, device },
+      start: 0,
+      end,
+      limit: type === 'measurement' ? 1 : 256,
+      newest: true,
+    });
     // A failure by token that was recorded late is a restriction. The last measurement counts the earlier ones, or is one itself.
     for (const { leaf } of records)
       count = Math.max(

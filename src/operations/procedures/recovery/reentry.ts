@@ -1,13 +1,14 @@
 /** Turns the reports that a recovery has lost into orders for the recovered cluster, and gives them. */
 
 import { bodyOf } from '../../auditor/evidence/doubts-from-log.js';
-import { pastRecords } from '../../auditor/evidence/history-queries.js';
+import { scanning, WHOLE_LOG } from '../../auditor/scanning.js';
 import { versionFor, type Order } from '#state-machine/orders/index.js';
 import { hexOf } from '#base/bytes.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
 import type { ClusterAccess, Connection } from '../../cluster-client/connection.js';
 import { listDoubts } from '../../cluster-client/doubts.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
+import { findRecords } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { signAndSubmit, type CommittedOrder } from '../../operator/submit-order.js';
 import { utc } from '../../operator/time-text.js';
 import type { TaiNs } from '#base/time/types.js';
@@ -37,11 +38,11 @@ interface Known extends Reports {
 }
 
 async function knownFromLog(connection: Connection): Promise<Known> {
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const { found, size } = await fetchDoubtsInLog(connection, () => undefined);
   for (const hash of found.keys.unreadUnits()) found.keys.learnUnits(hash, await bodyOf(log, hash));
   const query = { filter: { type: 'keyCompromised' }, start: 0, end: size, limit: size, newest: false };
-  const keys = (await pastRecords(log, query, () => undefined)).flatMap(({ leaf }) => keyReportIn(leaf));
+  const keys = (await findRecords(scanning(log, WHOLE_LOG), query)).flatMap(({ leaf }) => keyReportIn(leaf));
   return { doubts: found.doubts(), keys, usedKeys: found.keys.keys(), nodes: found.keys.nodes() };
 }
 
@@ -51,7 +52,7 @@ async function knownFromState(
   { compromisedKeys, issuingKeys }: NonNullable<SurvivingState['state']>,
   clients: readonly Client__Output[],
 ): Promise<Known> {
-  const log = new LogReader(connection);
+  const log = openLog(connection);
   const doubts = (await listDoubts(connection))?.doubts ?? [];
   const usedKeys: Uint8Array[] = Object.values(issuingKeys).map((spki) => new Uint8Array(spki));
   for (const { units } of clients.filter((client) => client.units.length > 0))

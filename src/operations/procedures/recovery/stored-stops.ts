@@ -5,7 +5,6 @@
 
 import { dirname, resolve, sep } from 'node:path';
 import { orNull } from '#base/cbor-reader.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
 import { readFileOf } from '../../operator/trust.js';
 import type { Stop } from '#sdk/core/interlock.js';
 import { StopStore } from '#sdk/store/stop-store.js';
@@ -15,6 +14,7 @@ import { readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js'
 import { decodeReceipt } from '#evidence/log/receipt.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { comparing, leafAt, noteUncompared, type KeptEvidence } from './kept-files.js';
+import type { Log } from '../../cluster-client/log/log.js';
 
 /** A stop that a store holds and the log lacks. */
 export interface StoredStop {
@@ -33,7 +33,6 @@ export interface StoredStops {
   readonly hasAny: boolean;
 }
 
-type Log = Pick<LogReader, 'size' | 'leaves'>;
 type Client = Pick<Client__Output, 'device' | 'stopped' | 'stopOrder' | 'stopReason'>;
 
 /** @param evidence its stop files are read, and those that cannot be compared are noted in it */

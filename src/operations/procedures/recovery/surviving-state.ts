@@ -3,16 +3,17 @@
  * restored node has no index for hours, and may have no old records. The log is searched only if no node gives that state.
  */
 
-import { pastRecords } from '../../auditor/evidence/history-queries.js';
 import type { CborMap } from '#base/cbor.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import { fromHistory, LogReader } from '../../cluster-client/log-reader.js';
+import { findRecords, nullIfCatchingUp, type Log } from '../../cluster-client/log/log.js';
+import { openLog } from '../../cluster-client/log/open-log.js';
 import { strictFieldsOf } from '#state-machine/records/index.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { decodeRecoveryOrder, orderedAt } from '#evidence/members/recovery.js';
 import type { GetRecoveryStateResponse__Output } from '#platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
 import type { PastRecovery__Output } from '#platform/wire/gen/taa/v1/PastRecovery.js';
+import { scanning, WHOLE_LOG } from '../../auditor/scanning.js';
 
 const MAX_RECOVERIES = 256;
 
@@ -45,8 +46,8 @@ export interface SurvivingState {
 
 /** Null if the cluster was never recovered. */
 export async function fetchSurvivingState(connection: Connection): Promise<SurvivingState | null> {
-  const log = new LogReader(connection);
-  const state = (await fromHistory(() => connection.call('GetRecoveryState', {})))?.value;
+  const log = openLog(connection);
+  const state = (await connection.call('GetRecoveryState', {}).catch(nullIfCatchingUp))?.value;
   if (state === undefined) return searchRecoveries(log, 0, await log.size());
   const newest = state.recoveries.at(-1);
   if (newest === undefined) return null;
@@ -75,11 +76,11 @@ const forkOf = (past: PastRecovery__Output): Fork => ({
   isUnreviewed: past.unreviewed,
 });
 
-async function searchRecoveries(log: LogReader, start: number, end: number): Promise<SurvivingState | null> {
+async function searchRecoveries(log: Log, start: number, end: number): Promise<SurvivingState | null> {
   const query = { filter: { type: 'recovery' }, start, end, limit: MAX_RECOVERIES, newest: true };
   const forks: Fork[] = [];
   let recovery: RecordedRecovery | null = null;
-  for (const { index: leaf, leaf: bytes } of await pastRecords(log, query, () => undefined)) {
+  for (const { index: leaf, leaf: bytes } of await findRecords(scanning(log, WHOLE_LOG), query)) {
     const fields = strictFieldsOf('recovery', recordOf(bytes) as CborMap, leaf);
     const { survivor, statement, firstAudit = null } = fields;
     const at = taiNs(fields.at ?? orderedAt(decodeRecoveryOrder(statement)));
@@ -91,7 +92,7 @@ async function searchRecoveries(log: LogReader, start: number, end: number): Pro
 
 /** The state, if it has to stand in for the index. An index also knows former keys, and stays fast long after the recovery. */
 export async function stateUnlessIndexed(
-  log: LogReader,
+  log: Log,
   { state, recovery }: SurvivingState,
 ): Promise<SurvivingState['state']> {
   const probe = {
@@ -101,5 +102,5 @@ export async function stateUnlessIndexed(
     limit: 1,
     newest: false,
   };
-  return (await fromHistory(() => log.find(probe)))?.length === 1 ? null : state;
+  return (await findRecords(log, probe).catch(nullIfCatchingUp))?.length === 1 ? null : state;
 }

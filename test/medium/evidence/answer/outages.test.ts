@@ -4,7 +4,6 @@ import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { windowStartAfter } from '#operations/auditor/evidence/lists/token-lists.js';
 import { encode, type CborValue } from '#base/cbor.js';
-import type { LogReader, RecordSearch } from '#operations/cluster-client/log-reader.js';
 import { DAY, HOUR, MINUTE } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { hourOf, isHourSettled } from '#evidence/moment/list-file.js';
@@ -17,29 +16,13 @@ import { outageStories, recordedAfter } from '../../../support/evidence/stories/
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { faultsOfLog } from '../../../support/evidence/stories/wrong-clock-story.js';
 
-/** Searches as the history index of a node does. */
-function readerOf(tsa: AuditedDevice): LogReader {
-  const find = ({ filter: { type, device }, start, end, limit, newest }: RecordSearch) => {
-    const found = tsa.cluster.leaves
-      .map((leaf, index) => ({ leaf, index }))
-      .slice(start, end)
-      .filter(
-        ({ leaf }) =>
-          recordOf(leaf)?.get('type') === type &&
-          (device === undefined || recordOf(leaf)?.get('device') === device),
-      );
-    return Promise.resolve(newest ? found.slice(-limit) : found.slice(0, limit));
-  };
-  return { ...tsa.log(), find } as unknown as LogReader;
-}
-
 for (const [story, [answer, tell]] of Object.entries(outageStories))
   test(`a token that is recorded ${story} gets ${answer}, and its hourly file is due only if it gets none`, async (t) => {
     const scene = recordedAfter(tell);
     const { tsa } = scene;
     const index = tsa.cluster.leaves.findIndex((leaf) => recordOf(leaf, 'tokenList') !== null);
     const list = tokenListIn(recordOf(tsa.cluster.leaves[index] as Uint8Array));
-    const since = await windowStartAfter(readerOf(tsa), tsa.genesis, tsa.device, index + 1);
+    const since = await windowStartAfter(tsa.log(), tsa.genesis, tsa.device, index + 1);
     t.is(since, list?.since ?? 0n);
     t.is(isHourSettled(hourOf(scene.read), list?.time ?? 0n, since), answer !== 'yes');
     t.like((await scene.idle(3).fetch()).joint, { answer });

@@ -2,7 +2,6 @@
 
 import test from 'ava';
 import { newestCertificatesInDoubt } from '#operations/auditor/evidence/certificates-in-doubt.js';
-import { pastAudits, type PastAuditQuery } from '#operations/auditor/evidence/history-queries.js';
 import { activeStaff } from '#state-machine/orders/release-held.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
@@ -43,9 +42,7 @@ const reportUnit = (tsa: AuditedDevice, spki: Uint8Array, device = tsa.device): 
   });
 
 function certificatesInDoubt(tsa: AuditedDevice, device: string, budget = Infinity) {
-  const log = tsa.log();
-  const audits = (query: PastAuditQuery) => pastAudits(log, query, () => undefined);
-  return newestCertificatesInDoubt({ audits }, tsa.cluster.stateMachine.doubts().doubts, [device], budget);
+  return newestCertificatesInDoubt(tsa.log(), tsa.cluster.stateMachine.doubts().doubts, [device], budget);
 }
 
 for (const version of [7, 8])

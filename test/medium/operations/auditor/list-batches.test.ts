@@ -8,17 +8,10 @@ const tokens = Array.from({ length: 6 }, (_, i) => ({ from: 1n, to: 2n, hash: Ui
 /** A node that searches for at most `most` tokens in a call. Token i is in list i. */
 async function search(most: number, ends = tokens.map(() => 9)) {
   const calls: number[] = [];
-  const batches = new ListBatches(
-    {
-      findLists: (_device, asked) => {
-        calls.push(asked.length);
-        return Promise.resolve(
-          asked.slice(0, most).map(({ hash }) => [{ index: hash[0] ?? -1, leaf: hash }]),
-        );
-      },
-    },
-    'd',
-  );
+  const batches = new ListBatches((asked) => {
+    calls.push(asked.length);
+    return Promise.resolve(asked.slice(0, most).map(({ hash }) => [{ index: hash[0] ?? -1, leaf: hash }]));
+  });
   batches.expect(tokens);
   const lists = [];
   for (const [at, { hash }] of tokens.entries())
@@ -37,14 +30,10 @@ test('lists that were proved in a smaller tree are not used with a newer checkpo
 /** A node that answers two tokens in a call. `calls` has the first token of each call. */
 function pairwiseNode(failingCalls: readonly number[] = []) {
   const calls: number[] = [];
-  const batches = new ListBatches(
-    {
-      findLists: (_device, asked) =>
-        failingCalls.includes(calls.push(asked[0]?.hash[0] ?? -1))
-          ? Promise.reject(new Error('unreachable'))
-          : Promise.resolve(asked.slice(0, 2).map(({ hash }) => [{ index: hash[0] ?? -1, leaf: hash }])),
-    },
-    'd',
+  const batches = new ListBatches((asked) =>
+    failingCalls.includes(calls.push(asked[0]?.hash[0] ?? -1))
+      ? Promise.reject(new Error('unreachable'))
+      : Promise.resolve(asked.slice(0, 2).map(({ hash }) => [{ index: hash[0] ?? -1, leaf: hash }])),
   );
   batches.expect(tokens);
   const listOf = async (token: number, end = 9) =>

@@ -3,6 +3,7 @@
 import test from 'ava';
 import { readStandingTimes } from '#operations/auditor/standing-time-finder.js';
 import { LastHours, minute } from '../../../support/reporting/reports/last-hours.js';
+import { memoryLog } from '../../../support/operations/memory-log.js';
 
 test('a record of a stored log is known to bear a standing time, although the clock’s failure is not among those shown', async (t) => {
   const log = new LastHours();
@@ -17,13 +18,7 @@ test('a record of a stored log is known to bear a standing time, although the cl
   log.synchronised('n1', minute(5));
   const releaseAt = leaves.length;
   log.order(minute(6), { ...stop, command: 'releaseClient' });
-  const stored = {
-    size: () => Promise.resolve(leaves.length),
-    async *leaves(start: number, end: number) {
-      for (const [offset, leaf] of leaves.slice(start, end).entries())
-        yield await Promise.resolve({ index: start + offset, leaf });
-    },
-  };
+  const stored = memoryLog(leaves);
   t.deepEqual([...(await readStandingTimes(stored, [{ index: stopAt }]))], [standingTime]);
   t.deepEqual([...(await readStandingTimes(stored, [{ index: releaseAt }]))], []);
 });

@@ -7,7 +7,7 @@ import test from 'ava';
 import { followLog } from '../../../../cmd/taactl/cli/follow.js';
 import { signAndSubmit } from '#operations/operator/submit-order.js';
 import { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { generateKey, softwareSigner } from '#platform/pki/signer.js';
 import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
 import { NS_PER_S } from '#base/time/types.js';
@@ -46,7 +46,7 @@ test('only the first call waits for a lost node; later calls go to the node that
       return Object.assign(Readable.from([]), { cancel: () => undefined });
     }) as never;
   }
-  const reader = new LogReader(connection);
+  const reader = openLog(connection);
   for await (const { index } of reader.leaves(0, 2)) t.true(index < 2);
   await followLog(connection, 2, new AbortController().signal, () => undefined);
   t.deepEqual(asked.splice(0), ['n0', 'n1', 'n1', 'n1 tail']);
@@ -105,7 +105,7 @@ test('the reading of a log goes on after a lost answer', async (t) => {
     });
   const read: number[] = [];
   const reading = async (): Promise<void> => {
-    for await (const { index } of new LogReader(connection).leaves(0, 3)) read.push(index);
+    for await (const { index } of openLog(connection).leaves(0, 3)) read.push(index);
   };
   await t.throwsAsync(reading, { code: 'NOT_FOUND' });
   t.deepEqual(read, [0, 1]);
@@ -147,7 +147,7 @@ test('bodies are fetched within the node’s rate limit', async (t) => {
     log.GetBody = answering((done) => {
       done(answers.shift() ?? null, { salt: Buffer.of(1), body: Buffer.of(2) });
     });
-  const reader = new LogReader(connection);
+  const reader = openLog(connection);
   t.deepEqual(await reader.body(new Uint8Array(32)), { salt: Uint8Array.of(1), body: Uint8Array.of(2) });
   await t.throwsAsync(reader.body(new Uint8Array(32)), { code: 'NOT_FOUND' });
 });

@@ -2,8 +2,8 @@
 
 import test, { type ExecutionContext } from 'ava';
 import { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import type { PossiblyOld } from '#operations/cluster-client/possibly-old.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import type { OldState } from '#platform/wire/consistency.js';
 import { cluster, clusterId, startFake, type FakeNode } from '../../../support/rpc/fake-node.js';
 
@@ -94,7 +94,7 @@ test.serial(
   'status, old records, comparisons of nodes and a local connection wait for nothing',
   async (t) => {
     const { connection, read, waits } = await connect(t, ['current'], ['current']);
-    const log = new LogReader(connection);
+    const log = openLog(connection);
     await Promise.all([
       connection.call('GetStatus', {}),
       log.page(0, 3),

@@ -11,6 +11,7 @@ import { reviewText } from '../../../../cmd/taactl/commands/recovery/text.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { Connection, type ClusterAccess } from '#operations/cluster-client/connection.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { NodeDoubtsBackend } from '#node/runtime/backends/doubts.js';
 import { recoveryState } from '#node/runtime/backends/recovery-state.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
@@ -24,7 +25,6 @@ import {
   UncomparedError,
 } from '#operations/procedures/recovery/kept-files.js';
 import { planRelease, type ReleasePlan } from '#operations/procedures/recovery/release.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { StopStore } from '#sdk/store/stop-store.js';
 import { HOUR, MINUTE } from '#base/time/types.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -408,7 +408,7 @@ test.serial(
     tsa.audit();
     const newer = copyWithStop();
     tsa.recoverAndHold(HOUR);
-    const log = comparing(tsa.cluster.leaves.length, new LogReader(await tsa.connect('without old records')));
+    const log = comparing(tsa.cluster.leaves.length, openLog(await tsa.connect('without old records')));
     const evidence = noEvidence();
     await t.throwsAsync(readLostRecords('forked', forked, log, tsa, evidence), {
       instanceOf: UncomparedError,

@@ -9,7 +9,6 @@ import { exportArchive } from '#operations/auditor/archive/export.js';
 import { DeviceSearch } from '#operations/auditor/evidence/device-search.js';
 import { DirectoryAuditor } from '#operations/auditor/offline/auditor.js';
 import { ownNames, requireSigned } from '#operations/auditor/reports/own-reports.js';
-import type { LogReader } from '#operations/cluster-client/log-reader.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import type { MonthlyReport } from '#reporting/reports/core/format.js';
 import { readSafe } from '#operations/installer/safe/format.js';
@@ -22,6 +21,7 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { cluster, make } from '../../../support/evidence/stories/certificate-stories.js';
 import { genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 import { text } from '../../../support/evidence/random.js';
+import { memoryLog, withIndex } from '../../../support/operations/memory-log.js';
 
 test('a ceremony whose script fails writes no minutes', async (t) => {
   const directory = directoryFor(t);
@@ -73,7 +73,7 @@ test('a node that may be behind is not accused of a rollback when the archive is
 test('a search for audits ends with an error if the index gives one empty page after the other', async (t) => {
   const { tsa } = new ArchivedLog();
   const search = new DeviceSearch(
-    { ...tsa.log(), findPage: ({ start }) => Promise.resolve({ entries: [], next: start + 1 }) },
+    withIndex(tsa.log(), ({ start }) => Promise.resolve({ entries: [], next: start + 1 })),
     tsa.device,
   );
   await t.throwsAsync(search.records({ start: 0, end: 1_000_000 }).next(), { code: 'SEARCH_CUT_SHORT' });
@@ -94,7 +94,7 @@ test('a note of a monthly report is refused if the node gives another text than 
 test('a kept receipt that the log lacks counts as a lost audit only if it verifies', async (t) => {
   const file = join(directoryFor(t), 'forged.receipt');
   writeFileSync(file, make({ plain: ['n1'] }).receipt);
-  const emptyLog = { size: () => Promise.resolve(0) } as LogReader;
+  const emptyLog = memoryLog([]);
   const evidence = { receipts: [file], uncompared: [] } as unknown as KeptEvidence;
   const kept = { paths: [file], genesis: cluster.genesis };
   await t.throwsAsync(lostReceipts(emptyLog, evidence, kept, { forks: [], state: null }), {

@@ -13,6 +13,8 @@ import { LastHours, minute } from '../../../support/reporting/reports/last-hours
 import { at } from '../../../support/reporting/reports/month-log.js';
 import { novemberPages } from '../../../support/reporting/reports/pages.js';
 import { keyOf } from '../../../support/state-machine/cluster.js';
+import { memoryLog, withIndex } from '../../../support/operations/memory-log.js';
+import type { Log } from '#operations/cluster-client/log/log.js';
 
 const NOTHING = ['Nothing, except to keep this report.'];
 
@@ -167,15 +169,14 @@ test('a node, its index and a copy of the log agree on the first audits and pass
   const ofNode = new SubscriberIndex({ size: () => leaves.length, entries, body }, history);
   t.deepEqual((await ofNode.reportBackground('s-1', report.log.size)).devices, expected);
 
-  const indexed = withIndexedRecords(log.upTo(), {
-    find: async ({ filter, start, end, limit, newest }) => {
-      const found = await history.records({ filter, start, end, limit, newest });
-      return found.leaves.map((index) => ({ index, leaf: leaves[index] as Uint8Array }));
-    },
-  });
-  const withoutIndex = withIndexedRecords(log.upTo(), {
-    find: () => Promise.reject(new RpcError('CATCHING_UP')),
-  });
+  const findPage: Log['findPage'] = async (search) => {
+    const found = await history.records(search);
+    const entries = found.leaves.map((index) => ({ index, leaf: leaves[index] as Uint8Array }));
+    return { entries, next: found.next };
+  };
+  const refuse = () => Promise.reject(new RpcError('CATCHING_UP'));
+  const indexed = withIndexedRecords(log.upTo(), withIndex(memoryLog([]), findPage));
+  const withoutIndex = withIndexedRecords(log.upTo(), withIndex(memoryLog(leaves), refuse));
   for (const source of [log.upTo(), indexed, withoutIndex]) {
     const { names } = await readReportNames(source, () => Promise.resolve(null), report, String);
     t.deepEqual(names.background?.devices, expected);

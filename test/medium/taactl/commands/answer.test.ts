@@ -6,7 +6,6 @@ import test, { type ExecutionContext } from 'ava';
 import { renderFields, widthOf } from '../../../../cmd/shared/output/table.js';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
-import { SubscriberLogReader } from '#operations/cluster-client/subscriber-log-reader.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { bytesOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
@@ -40,6 +39,7 @@ import { release, Scene, stop } from '../../../support/evidence/stories/token-st
 import { isOneSentence } from '../../../support/taactl/run.js';
 import { FIRST_DAY, onDate, taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { withDoubt } from '../../../support/evidence/with-doubt.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const AT = '2026-12-23T00:06:26Z';
 
@@ -329,11 +329,7 @@ test('cert get writes the files of a group and names their free text; cert verif
   t.regex((await offline(file('contract.bracket'), ...asked)).err, /is not a supplement/);
 
   const { connection } = await world.serve(t);
-  const bySubscriber = await momentFilesFromLog(
-    new SubscriberLogReader(connection, partner.device),
-    partner.device,
-    made,
-  );
+  const bySubscriber = await momentFilesFromLog(openLog(connection, partner.device), partner.device, made);
   t.deepEqual(bySubscriber, await momentFilesFromLog(world.log(), partner.device, made));
 });
 

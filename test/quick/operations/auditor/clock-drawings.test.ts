@@ -13,7 +13,6 @@ import {
   readClockHistory,
   type ClockHistoryFact,
 } from '#operations/auditor/clock-charts/history.js';
-import type { LogReader } from '#operations/cluster-client/log-reader.js';
 import { clockPlot, type ClockPlotInput } from '#operations/auditor/clock-charts/plot.js';
 import { taiNs } from '#base/time/types.js';
 import { encode, type CborInput } from '#base/cbor.js';
@@ -21,6 +20,7 @@ import { clockEvidenceStory } from '../../../support/state-machine/clock-evidenc
 import { decodeStory } from '../../../support/state-machine/recorded-story.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { configuration, plotted } from '../../../support/operations/auditor/drawings.js';
+import { memoryLog } from '../../../support/operations/memory-log.js';
 import { escapeHtml } from '#base/safe-text.js';
 
 const golden = (name: string): string => readFileSync(fixture(`drawings/${name}`), 'utf8');
@@ -305,28 +305,13 @@ test('the clock history holds every clock record of a log, and no other', (t) =>
 
 const every = (): boolean => true;
 
-/** The log of a node that has these leaves. */
-function logOf(leaves: readonly Uint8Array[]): { readonly reader: LogReader; readonly pages: () => number } {
-  let pages = 0;
-  const reader = {
-    page: (start: number, count: number) => {
-      pages++;
-      return Promise.resolve(leaves.slice(start, start + count));
-    },
-    size: () => Promise.resolve(leaves.length),
-    async *leaves(start: number, end: number) {
-      for (let index = start; index < end; index++)
-        yield await Promise.resolve({ index, leaf: leaves[index] as Uint8Array });
-    },
-  } as unknown as LogReader;
-  return { reader, pages: () => pages };
-}
-
 test('a period of the log is found by binary search, its end is not included', async (t) => {
   const leaves = goldenLeaves;
-  const { reader, pages } = logOf(leaves);
+  let reads = 0;
+  const stored = memoryLog(leaves);
+  const reader = memoryLog(leaves, { leaves: (start, end) => (reads++, stored.leaves(start, end)) });
   const all = await readClockHistory(reader, { from: taiNs(0n), to: taiNs(1n << 62n) }, every);
-  t.true(pages() <= 3 + Math.ceil(Math.log2(leaves.length)));
+  t.true(reads <= 4 * (3 + Math.ceil(Math.log2(leaves.length))));
   const [first] = all;
   t.is(all.length, 6);
   const until = await readClockHistory(reader, { from: taiNs(0n), to: first?.time ?? taiNs(0n) }, every);
@@ -346,7 +331,7 @@ const around = (instant: bigint): CborInput => ({ earliest: instant - S, latest:
 
 async function codesIn(leaves: readonly Uint8Array[], from: bigint, to: bigint): Promise<readonly string[]> {
   const period = { from: taiNs(from * S), to: taiNs(to * S) };
-  const facts = await readClockHistory(logOf(leaves).reader, period, every);
+  const facts = await readClockHistory(memoryLog(leaves), period, every);
   return facts.map((fact) => (fact.kind === 'anomaly' ? fact.code : fact.kind));
 }
 
@@ -368,7 +353,7 @@ test('a delayed record is shown at the time of its event, and listed in both per
   t.like(timeless, { time: null, committed: taiNs(5_000n * S), delayed: true });
 });
 
-test('the clock history filters each record as it reads it', async (t) => {
+test('the clock history filters each page of records before it reads the next', async (t) => {
   const leaves = [
     record(1_000n * S, 'first'),
     record(2_000n * S, 'unwanted'),
@@ -376,17 +361,15 @@ test('the clock history filters each record as it reads it', async (t) => {
     record(5_000n * S, 'late', { delayed: true, happened: around(2_000n * S) }),
   ];
   const steps: string[] = [];
-  const { reader } = logOf(leaves);
-  const watched = {
-    size: reader.size.bind(reader),
-    page: reader.page.bind(reader),
+  const reader = memoryLog(leaves);
+  const watched = memoryLog(leaves, {
     async *leaves(start: number, end: number) {
       for await (const read of reader.leaves(start, end)) {
         steps.push(`read ${read.index}`);
         yield read;
       }
     },
-  } as unknown as LogReader;
+  });
   const facts = await readClockHistory(watched, { from: taiNs(0n), to: taiNs(9_000n * S) }, (fact) => {
     steps.push(`judged ${fact.leaf}`);
     return fact.kind === 'anomaly' && fact.code !== 'unwanted';
@@ -396,10 +379,16 @@ test('the clock history filters each record as it reads it', async (t) => {
     [0, 3, 2],
   );
   // Behind the search for the beginning.
-  t.deepEqual(
-    steps.slice(-2 * leaves.length),
-    leaves.flatMap((_, i) => [`read ${i}`, `judged ${i}`]),
-  );
+  t.deepEqual(steps.slice(-2 * leaves.length), [
+    'read 0',
+    'judged 0',
+    'read 1',
+    'read 2',
+    'read 3',
+    'judged 1',
+    'judged 2',
+    'judged 3',
+  ]);
 });
 
 test('a leap-second check that decided nothing is not shown as a decision', (t) => {
@@ -434,5 +423,5 @@ test('a record from before the cluster had a time is shown with the time of its 
     'a single voter never has a cluster time',
   );
   t.deepEqual(await codesIn(first, 0n, 50n), [], 'before its birth');
-  t.is(await newestTime(logOf(first).reader), null);
+  t.is(await newestTime(memoryLog(first)), null);
 });

@@ -1,10 +1,10 @@
 /** Where the search for a token starts if earlier searches have shown the device's records. */
 
 import test from 'ava';
-import type { CachedLog } from '#operations/auditor/evidence/cached-log.js';
 import { deviceLog } from '#operations/auditor/evidence/device-log.js';
 import { encode } from '#base/cbor.js';
 import { MINUTE } from '#base/time/types.js';
+import type { Log } from '#operations/cluster-client/log/log.js';
 
 /** Two records a minute. The device has every fifth, except during three hours. */
 const SIZE = 600;
@@ -16,7 +16,7 @@ const trueFirstAt = (time: bigint): number => Math.min(SIZE, 2 * Number((time + 
 
 test('a remembered start of a search has the same records of the device before it as the true start', async (t) => {
   let calls = 0;
-  const node: Pick<CachedLog, 'size' | 'firstAt' | 'findPage'> = {
+  const node: Pick<Log, 'size' | 'firstAt' | 'findPage'> = {
     size: () => Promise.resolve(SIZE),
     firstAt: (time) => Promise.resolve((calls++, trueFirstAt(time))),
     findPage: ({ start, limit }) => {
@@ -27,15 +27,15 @@ test('a remembered start of a search has the same records of the device before i
       return Promise.resolve({ entries, next: found[limit] ?? null });
     },
   };
-  const log = deviceLog(node as CachedLog, 'd');
+  const log = deviceLog(node as Log, 'd');
   const before = (leaf: number): number => own.filter((index) => index < leaf).length;
   const asked = 640;
   for (let i = 0; i < asked; i++) {
     const time = (BigInt((i * 277) % asked) * MINUTE) / 2n;
-    const start = (await log.firstAt?.(time, SIZE)) ?? NaN;
+    const start = await log.firstAt(time, SIZE);
     t.is(before(start), before(trueFirstAt(time)), `at ${time}`);
     t.true(start <= trueFirstAt(time) && timeAt(trueFirstAt(time)) - timeAt(start) <= 61n * MINUTE);
-    await log.findPage?.({ filter: { device: 'd' }, start, end: SIZE, limit: 4, newest: false });
+    await log.findPage({ filter: { device: 'd' }, start, end: SIZE, limit: 4, newest: false });
   }
   t.true(calls < asked / 10, `${calls} calls`);
 });

@@ -1,7 +1,7 @@
 /** What an auditor concludes from the logs that nodes show. */
 
 import test from 'ava';
-import { auditNode, type RemoteLog } from '#operations/auditor/node-audit.js';
+import { auditNode } from '#operations/auditor/node-audit.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { generateKey, softwareSigner } from '#platform/pki/signer.js';
 import { hexOf } from '#base/bytes.js';
@@ -10,8 +10,10 @@ import { isMap } from '#base/cbor-reader.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
 import { clusterId } from '../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
+import type { Log } from '#operations/cluster-client/log/log.js';
+import { memoryLog } from '../../../support/operations/memory-log.js';
 
-type Body = Awaited<ReturnType<RemoteLog['body']>>;
+type Body = Awaited<ReturnType<Log['body']>>;
 
 /**
  * Three nodes that show as much of one log as they are told to; a checkpoint of all of it was kept.
@@ -36,23 +38,24 @@ function threeNodes(alter: (leaf: Uint8Array) => Uint8Array = (leaf) => leaf) {
   const noteOf = (size: number): Uint8Array =>
     fixture.note(cluster.stateMachine.checkpointPolicy(size), size, tree.root(size), ['n1', 'n2']);
   const bodyOf = (hash: Uint8Array): Body | undefined => bodies.get(hexOf(hash));
-  const shown = (size: number | null, given = Infinity, body = bodyOf): RemoteLog => ({
-    body: (hash) => {
-      const found = body(hash);
-      return found === undefined ? Promise.reject(new RpcError('NOT_FOUND')) : Promise.resolve(found);
-    },
-    checkpoint: () =>
-      size === null
-        ? Promise.reject(new RpcError('UNREACHABLE'))
-        : Promise.resolve({ note: noteOf(size), size, members: new Uint8Array(0) }),
-    leaves: async function* (start, end) {
-      for (let index = start; index < Math.min(end, given); index++)
-        yield await Promise.resolve({ index, leaf: leaves[index] as Uint8Array });
-    },
-    consistencyProof: (first, second) => Promise.resolve(tree.proof(first, second)),
-    inclusionProof: (index, size) =>
-      Promise.resolve({ leaf: leaves[index] as Uint8Array, path: tree.path(index, 0, size) }),
-  });
+  const shown = (size: number | null, given = Infinity, body = bodyOf): Log =>
+    memoryLog(leaves, {
+      body: (hash) => {
+        const found = body(hash);
+        return found === undefined ? Promise.reject(new RpcError('NOT_FOUND')) : Promise.resolve(found);
+      },
+      checkpoint: () =>
+        size === null
+          ? Promise.reject(new RpcError('UNREACHABLE'))
+          : Promise.resolve({ note: noteOf(size), size, members: new Uint8Array(0) }),
+      leaves: async function* (start, end) {
+        for (let index = start; index < Math.min(end, given); index++)
+          yield await Promise.resolve({ index, leaf: leaves[index] as Uint8Array });
+      },
+      consistencyProof: (first, second) => Promise.resolve(tree.proof(first, second)),
+      inclusionProof: (index, size) =>
+        Promise.resolve({ leaf: leaves[index] as Uint8Array, path: tree.path(index, 0, size) }),
+    });
   /** @param others sizes of what n2, n3 show; null: it does not answer */
   const audit = (size: number, ...others: readonly (number | null)[]) =>
     auditNode({
@@ -93,7 +96,7 @@ function threeNodes(alter: (leaf: Uint8Array) => Uint8Array = (leaf) => leaf) {
     const earlier = [{ name: 'kept.txt', note }];
     return auditNode({ genesis, primary: { node: 'n1', reader: shown(3) }, others: [], earlier });
   };
-  const against = (primary: RemoteLog, other: RemoteLog) =>
+  const against = (primary: Log, other: Log) =>
     auditNode({
       genesis,
       primary: { node: 'n1', reader: primary },

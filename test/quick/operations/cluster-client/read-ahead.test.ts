@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
-import { MAX_IN_FLIGHT, readAhead } from '#operations/cluster-client/read-ahead.js';
+import { MAX_IN_FLIGHT, readAhead } from '#operations/cluster-client/log/read-ahead.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 /** Requests that take this long on a clock of their own. Of two neighbours, the later one is answered first. */
 function line(msPerCall: number, failing = -1) {
@@ -54,7 +54,7 @@ test('a scan yields each leaf once, although the node sends short pages', async 
     return Promise.resolve({ value: { leaves } });
   };
   const found: string[] = [];
-  for await (const { index, leaf } of new LogReader({ call } as unknown as Connection).leaves(7, 1_507))
+  for await (const { index, leaf } of openLog({ call } as unknown as Connection).leaves(7, 1_507))
     found.push(`${index} ${Buffer.from(leaf).toString()}`);
   t.deepEqual(
     found,

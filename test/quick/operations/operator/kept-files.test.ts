@@ -6,6 +6,7 @@ import test from 'ava';
 import { readKeptFiles } from '#operations/procedures/recovery/kept-files.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { genesisOf } from '../../../support/state-machine/cluster.js';
+import { memoryLog } from '../../../support/operations/memory-log.js';
 
 function writeFiles(folder: string, names: readonly string[]): void {
   for (const name of names) {
@@ -19,7 +20,7 @@ const unread = (): never => {
 };
 
 const review = (path: string) =>
-  readKeptFiles({ size: () => Promise.resolve(0), leaves: unread }, { paths: [path], genesis: genesisOf() });
+  readKeptFiles(memoryLog([], { leaves: unread }), { paths: [path], genesis: genesisOf() });
 
 test('the review takes the receipts from a copy of a TSA’s store, and names only files that no store has', async (t) => {
   const store = directoryFor(t, 'taa-kept-');

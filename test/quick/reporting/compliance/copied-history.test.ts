@@ -11,6 +11,7 @@ import { schemes } from '#reporting/compliance/core/schemes/index.js';
 import { SegmentBuilder } from '#reporting/history/segment.js';
 import { historyDirectoryOf, SegmentFiles } from '#node/store/index.js';
 import { Story } from '../../../support/reporting/compliance/story.js';
+import { memoryLog } from '../../../support/operations/memory-log.js';
 
 const LENGTH = 16;
 
@@ -39,14 +40,13 @@ test('a copy gives the same table with any history index, and reads only the rec
   const { leaves } = story.cluster;
   const leavesRead = async (): Promise<number> => {
     let read = 0;
-    const log = {
-      page: (start: number) => Promise.resolve(leaves.slice(start, start + 1)),
+    const log = memoryLog(leaves, {
       leaves: async function* (start: number, end: number) {
         read += end - start;
         for (const [place, leaf] of (await Promise.resolve(leaves.slice(start, end))).entries())
           yield { index: start + place, leaf };
       },
-    };
+    });
     const history = new CopiedHistory(directory, log, leaves.length, LENGTH);
     const table = await gatherTable(schemes['japan-taa'], (await story.look()).facts, (question) =>
       history.newest(question),

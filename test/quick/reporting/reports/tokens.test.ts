@@ -10,6 +10,7 @@ import { S } from '../../../support/state-machine/cluster.js';
 import { FULL_LIST, ListingDevice } from '../../../support/state-machine/recording.js';
 import { withoutNames } from '../../../support/reporting/reports/example.js';
 import { at, MonthLog } from '../../../support/reporting/reports/month-log.js';
+import { memoryLog, withIndex } from '../../../support/operations/memory-log.js';
 
 async function november(log: MonthLog) {
   log.synchronised('n1', '2026-12-20');
@@ -80,12 +81,12 @@ test('a report counts the withheld and the recorded tokens of its own month, for
 
 test('token lists are fetched from a node in pages, each of them once', async (t) => {
   const all = Array.from({ length: 2_500 }, (_, index) => ({ index, leaf: new Uint8Array(0) }));
-  const log = withIndexedRecords(new MonthLog().upTo(all.length), {
-    find: ({ start, limit }) => {
-      t.true(limit < all.length);
-      return Promise.resolve(all.slice(start, start + limit));
-    },
+  const node = withIndex(memoryLog([]), ({ start, end, limit }) => {
+    t.true(limit < all.length);
+    const next = start + limit < end ? start + limit : null;
+    return Promise.resolve({ entries: all.slice(start, start + limit), next });
   });
+  const log = withIndexedRecords(new MonthLog().upTo(all.length), node);
   let next = 0;
   for await (const { index } of log.records(['tokenList'], { leaf: 0 }))
     next += index === next ? 1 : Infinity;

@@ -19,13 +19,14 @@ import { makeMac } from '#clock/mac.js';
 import { readWall } from '#clock/monotonic.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { rebootHost } from '#lab/skipped-time/rebooted-host.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { DAY, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { chronydPath } from '../../../support/clock/chronyd-launcher.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { followReference } from '../../../support/cluster/moved-reference.js';
 import { until } from '../../../support/cluster/until.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 /** The cluster's time minus this host's. */
 const AHEAD = 40n * NS_PER_S;
@@ -123,9 +124,9 @@ function chronyWith(name: string, lines: string): Promise<string> {
 }
 
 async function recordsOf(type: string): Promise<readonly Record<string, unknown>[]> {
-  const reader = new LogReader(cluster.operator);
+  const reader = openLog(cluster.operator);
   const range = { start: 0, end: await reader.size(), limit: 100, newest: false };
-  const found = await reader.find({ filter: { type }, ...range });
+  const found = await findRecords(reader, { filter: { type }, ...range });
   return found.map(({ leaf }) => Object.fromEntries(recordOf(leaf) ?? []));
 }
 

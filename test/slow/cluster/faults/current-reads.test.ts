@@ -16,7 +16,7 @@ import type { LabCluster, RegisteredClient } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { backUp } from '#node/runtime/backup/index.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { signAndSubmit } from '#operations/operator/submit-order.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { pausedCosigning } from '../../../support/cluster/builds/alterations.js';
@@ -168,7 +168,7 @@ async function readerAt(t: ExecutionContext, nodes: readonly string[], holder = 
   const read = async (restriction: Restriction, leaf: number) => {
     for (const each of [direct, ofConsole]) each.preferNode('tokyo');
     const [checkpoint, ...lists] = await Promise.all([
-      overGrpc(async (connection) => (await new LogReader(connection).checkpoint()).size > leaf),
+      overGrpc(async (connection) => (await openLog(connection).checkpoint()).size > leaf),
       ...[overGrpc(restriction.shows), withTaactl(restriction), inConsole(restriction.type, leaf)],
     ]);
     return { checkpoint, lists };

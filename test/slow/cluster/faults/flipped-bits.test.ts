@@ -8,7 +8,7 @@ import { auditDirectory } from '#operations/auditor/offline/audit.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { documentOf, fetchDocument, sendDocument } from '#operations/cluster-client/documents.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { signAndSubmit } from '#operations/operator/submit-order.js';
 import type { DiskEngine } from '#node/store/index.js';
 import { bodyKey, bundleKey, SNAPSHOT_KEY } from '#node/store/ledger/values.js';
@@ -153,7 +153,7 @@ for (const engine of diskEngines) {
       const connection = cluster.connect(cluster.files.administrator);
       t.teardown(() => connection.close());
       connection.preferNode('tokyo');
-      t.regex(Buffer.from((await new LogReader(connection).body(present)).body).toString(), /Present Name/);
+      t.regex(Buffer.from((await openLog(connection).body(present)).body).toString(), /Present Name/);
       connection.preferNode('tokyo');
       t.deepEqual(Buffer.from(await fetchDocument(connection, document.hash)), Buffer.from(document.bytes));
       await until('tokyo has the document again', () =>
@@ -172,7 +172,7 @@ for (const engine of diskEngines) {
 
       for (const name of cluster.names) {
         await t.throwsAsync(
-          cluster.ask(name, (node) => new LogReader(node).body(erased)),
+          cluster.ask(name, (node) => openLog(node).body(erased)),
           { code: 'NOT_FOUND' },
         );
         await t.notThrowsAsync(cluster.ask(name, (node) => fetchDocument(node, document.hash)));

@@ -23,7 +23,8 @@ import { startReferenceServer, type ReferenceServer } from '#lab/reference-serve
 import { TaadProcess } from '#lab/taad-process.js';
 import { Connection } from '#operations/cluster-client/connection.js';
 import { readCredentials } from '#operations/cluster-client/credentials.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { readKeyFile, readPassphrase } from '#platform/pki/key-store.js';
 import { spkiOf } from '#platform/pki/signer.js';
 import { tokenKeyAt } from '#platform/pki/signers/index.js';
@@ -339,13 +340,13 @@ scene(
   async (t) => {
     t.timeout(200_000);
     await enterMinutes('osaka.minutes');
-    const log = new LogReader(connection as Connection);
+    const log = openLog(connection as Connection);
     const start = await log.size();
     for (const site of sites) nodeOf(site).signal('SIGHUP');
     for (const node of sites)
       await until(`the daily report of ${node}`, async () => {
         const query = { filter: { type: 'nodeReport', node }, start, limit: 1, newest: true };
-        return (await log.find({ ...query, end: await log.size() })).length > 0;
+        return (await findRecords(log, { ...query, end: await log.size() })).length > 0;
       });
     t.notRegex(journal('fukuoka'), /CKR_DATA_LEN_RANGE/, 'its report is longer than its token signs');
     const criteria = async (): Promise<string> =>
@@ -550,9 +551,9 @@ scene(
     t.regex(journal('osaka'), /ISSUING_KEY_REPLACED.*if its token is found/);
     await connectTsa(['osaka']);
     await certified();
-    const log = new LogReader(connection as Connection);
+    const log = openLog(connection as Connection);
     const count = async (filter: { type: string; node?: string }): Promise<number> =>
-      (await log.find({ filter, start: 0, end: await log.size(), limit: 9, newest: true })).length;
+      (await findRecords(log, { filter, start: 0, end: await log.size(), limit: 9, newest: true })).length;
     t.deepEqual(
       [await count({ type: 'keyLost' }), await count({ type: 'keyDestroyed', node: 'osaka' })],
       [1, 0],

@@ -16,7 +16,7 @@ import test, { type ExecutionContext } from 'ava';
 import { Ledger } from '#audit/ledger.js';
 import { decodeBundle, encodeBundle, entriesPath } from '#audit/tiles.js';
 import type { AuditReport } from '#operations/auditor/audit-report.js';
-import { auditNode, type NodeAuditOptions, type RemoteLog } from '#operations/auditor/node-audit.js';
+import { auditNode, type NodeAuditOptions } from '#operations/auditor/node-audit.js';
 import { auditDirectory } from '#operations/auditor/offline/audit.js';
 import type { DirectoryAuditOptions } from '#operations/auditor/offline/checks.js';
 import { readStateFile, writeStateFile, type StateFile } from '#operations/auditor/state/file.js';
@@ -27,11 +27,13 @@ import { readGenesisFile } from '#operations/operator/trust.js';
 import { Backup, historyDirectoryOf, promisifyCall, SegmentFiles } from '#node/store/index.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { writeAuditLogs } from '../../../support/operations/auditor/audit-log.js';
+import { memoryLog } from '../../../support/operations/memory-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
 import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
+import type { Log } from '#operations/cluster-client/log/log.js';
 
 const logs = mkdtempSync(join(tmpdir(), 'taa-logs-'));
 test.after.always(() => rmSync(logs, { recursive: true, force: true }));
@@ -76,14 +78,11 @@ function forged(leaf: Uint8Array, index: number): Uint8Array {
 }
 
 /** A node that serves a backup. */
-async function nodeWith(
-  audits: number,
-  alter = (leaf: Uint8Array, _index: number) => leaf,
-): Promise<RemoteLog> {
+async function nodeWith(audits: number, alter = (leaf: Uint8Array, _index: number) => leaf): Promise<Log> {
   const backup = await Backup.open(stage(audits));
   const ledger = Ledger.restore(backup.head.snapshot, backup.ledger);
   const leaf = (index: number) => promisifyCall<Uint8Array>((done) => ledger.leaf(index, done));
-  return {
+  return memoryLog([], {
     checkpoint: () =>
       Promise.resolve({ note: backup.head.checkpoint, size: ledger.size, members: new Uint8Array(0) }),
     leaves: async function* (start, end) {
@@ -100,10 +99,10 @@ async function nodeWith(
       if (name === undefined) throw new RpcError('NOT_FOUND');
       return { salt: name.salt, body: await backup.contents('bodies', name) };
     },
-  };
+  });
 }
 
-const online = (reader: RemoteLog, options: Partial<NodeAuditOptions> = {}) =>
+const online = (reader: Log, options: Partial<NodeAuditOptions> = {}) =>
   auditNode({
     genesis: trusted.genesis,
     primary: { node: 'n1', reader },
@@ -225,7 +224,7 @@ test.serial('a state of another verifier is not used, and is replaced', async (t
 
 test.serial('a signed fork contradicts the state, which is kept as the proof', async (t) => {
   const { fixture, genesis, cluster } = keyedCluster();
-  const logWith = (details: readonly string[]): RemoteLog => {
+  const logWith = (details: readonly string[]): Log => {
     const tree = new NaiveTree();
     tree.push(cluster.leaves[0] as Uint8Array);
     for (const detail of details)
@@ -235,7 +234,7 @@ test.serial('a signed fork contradicts the state, which is kept as the proof', a
       'n1',
       'n2',
     ]);
-    return {
+    return memoryLog(tree.leaves, {
       checkpoint: () => Promise.resolve({ note, size, members: new Uint8Array(0) }),
       leaves: async function* (start, end) {
         for (let index = start; index < end; index++)
@@ -245,7 +244,7 @@ test.serial('a signed fork contradicts the state, which is kept as the proof', a
       inclusionProof: (index, of) =>
         Promise.resolve({ leaf: tree.leaves[index] as Uint8Array, path: tree.path(index, 0, of) }),
       body: () => Promise.reject(new RpcError('NOT_FOUND')),
-    };
+    });
   };
   const path = newStatePath(t);
   t.is((await online(logWith(['a', 'b']), { genesis, state: stateIn(path) })).verdict, 'intact');

@@ -86,7 +86,7 @@ export class KeyStory extends WrongClockStory {
     const { genesis, cluster } = this.source;
     const log = this.source.log();
     const size = cluster.leaves.length;
-    const found = await doubtsFromLog(log, size, genesis.members, () => undefined);
+    const found = await doubtsFromLog(log, size, genesis.members);
     return orderToEnter(found, size, await missingClockHistory(log, found, genesis));
   }
 

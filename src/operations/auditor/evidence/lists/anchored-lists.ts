@@ -12,9 +12,9 @@ import type { TokenListsFile } from '#evidence/moment/list-file.js';
 import { USUAL_DELAY } from '#evidence/moment/recording.js';
 import { readAnchorRecord, type AnchorRecord } from '../../anchors.js';
 import { memoize } from '../cached-log.js';
-import { pastRecords } from '../history-queries.js';
 import { checkpointIn, fetchProvenLeaf, ProofError } from '../leaf-proof.js';
-import { firstAt, type LogSource } from '../receipt.js';
+import { scanning, WHOLE_LOG } from '../../scanning.js';
+import { findRecords, type Log } from '../../../cluster-client/log/log.js';
 
 /** The log is searched in fixed blocks of leaves, so that all tokens of a day share one search, also in a copy without an index. */
 const BLOCK = 1 << 16;
@@ -59,9 +59,9 @@ function stampedNotes(anchors: readonly FoundAnchor[]): readonly StampedNote[] {
 }
 
 export class ListAnchors {
-  readonly #log: LogSource;
+  readonly #log: Log;
 
-  constructor(log: LogSource) {
+  constructor(log: Log) {
     this.#log = log;
   }
 
@@ -99,7 +99,7 @@ export class ListAnchors {
     const [first] = covering;
     if (first === undefined) return file;
     const timely = stampedNotes(covering.filter(({ time }) => time < period.earliest + LATE_AFTER));
-    const end = await firstAt(this.#log, period.latest + USUAL_DELAY, checkpointIn(file.checkpoint).size);
+    const end = await this.#log.firstAt(period.latest + USUAL_DELAY, checkpointIn(file.checkpoint).size);
     const [best] = timely.toSorted(
       (a, b) => b.services.size - a.services.size || Number(b.size > end) - Number(a.size > end),
     );
@@ -150,11 +150,11 @@ export class ListAnchors {
     return found;
   }
 
-  readonly #firstOfHour = memoize((hour: bigint, size: number) => firstAt(this.#log, hour * HOUR, size));
+  readonly #firstOfHour = memoize((hour: bigint, size: number) => this.#log.firstAt(hour * HOUR, size));
 
   readonly #anchorsIn = memoize(async (start: number, end: number): Promise<readonly FoundAnchor[]> => {
     const query = { filter: { type: 'anchor' }, start, end, limit: Infinity, newest: false };
-    return (await pastRecords(this.#log, query, () => undefined)).flatMap(({ index, leaf }) => {
+    return (await findRecords(scanning(this.#log, WHOLE_LOG), query)).flatMap(({ index, leaf }) => {
       const anchor = readAnchorRecord(index, leaf);
       return anchor === null
         ? []

@@ -5,14 +5,19 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { hexOf } from '#base/bytes.js';
-import type { IndexedLeaf, LogReader, TokenSearch } from '../../../cluster-client/log-reader.js';
+import type { IndexedLeaf, TokenSearch } from '../../../cluster-client/log/log.js';
 
 /** By the token's hash: its lists among the first `end` leaves. */
 type Found = Map<string, { readonly end: number; readonly lists: readonly IndexedLeaf[] }>;
 
+/** Gives the lists of the first of these tokens, proved in the tree of `end` leaves. */
+type FindLists = (
+  tokens: readonly TokenSearch[],
+  end: number,
+) => Promise<readonly (readonly IndexedLeaf[])[]>;
+
 export class ListBatches {
-  readonly #reader: Pick<LogReader, 'findLists'>;
-  readonly #device: string;
+  readonly #findLists: FindLists;
   /** By the token's hash, in the order in which the tokens will be judged. */
   #expected = new Map<string, TokenSearch>();
   readonly #found: Found = new Map();
@@ -20,9 +25,8 @@ export class ListBatches {
   /** Callers take turns, because the batch that one of them awaits usually answers the others. */
   #lastTurn: Promise<unknown> = Promise.resolve();
 
-  constructor(reader: Pick<LogReader, 'findLists'>, device: string) {
-    this.#reader = reader;
-    this.#device = device;
+  constructor(findLists: FindLists) {
+    this.#findLists = findLists;
   }
 
   /** Replaces the tokens that were expected so far. */
@@ -65,8 +69,7 @@ export class ListBatches {
     const following = at < 0 ? [] : [...this.#expected].slice(at);
     const batch = following.filter(([name]) => this.#known(name, end) === null);
     if (batch.length < 2) return null;
-    const answers = await this.#reader.findLists(
-      this.#device,
+    const answers = await this.#findLists(
       batch.map(([, token]) => token),
       end,
     );

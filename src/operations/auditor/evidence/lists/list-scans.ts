@@ -14,14 +14,15 @@ import {
   windowStart,
   type Certifying,
 } from '#evidence/token-lists.js';
-import type { TokenSearch } from '../../../cluster-client/log-reader.js';
-import { DeviceSearch, type DecodedLeaf, type SearchedLog } from '../device-search.js';
-import { firstAt } from '../receipt.js';
+import { DeviceSearch, type DecodedLeaf } from '../device-search.js';
+import type { Log, TokenSearch } from '../../../cluster-client/log/log.js';
 
 /** A hash is listed again only after a crash or a lost answer. */
 export const MAX_LISTS_OF_TOKEN = 8;
 /** A token may be dated a little after the record of its list. */
 const MAX_LEAD = 2n * MINUTE;
+
+const scannedTypes = ['tokenList', 'certificate'];
 
 /** The search for one token. It takes the same records, and ends at the same record, whichever other tokens share the pass. */
 interface Scan {
@@ -46,7 +47,7 @@ const scanOf = (token: TokenSearch): Scan => ({
 const keyOf = ({ hash }: TokenSearch, end: number): string => `${hexOf(hash)}/${end}`;
 
 export class ListScans {
-  readonly #log: SearchedLog;
+  readonly #log: Log;
   readonly #device: string;
   #expected: readonly TokenSearch[] = [];
   /** The leaves of the lists of the expected tokens. */
@@ -54,7 +55,7 @@ export class ListScans {
   /** The pass for the expected tokens. It begins when the first of their lists is needed. */
   #pass: Promise<void> | null = null;
 
-  constructor(log: SearchedLog, device: string) {
+  constructor(log: Log, device: string) {
     this.#log = log;
     this.#device = device;
   }
@@ -90,8 +91,8 @@ export class ListScans {
     const waiting = scans.toSorted((a, b) => Number(b.since - a.since));
     for (let first = waiting.pop(); first !== undefined; first = waiting.pop()) {
       const running = new Set([first]);
-      const range = { start: await firstAt(this.#log, first.since, end), end, tokens: first.token };
-      for await (const leaf of new DeviceSearch(this.#log, this.#device).scan(range)) {
+      const range = { start: await this.#log.firstAt(first.since, end), end, types: scannedTypes };
+      for await (const leaf of new DeviceSearch(this.#log, this.#device).records(range)) {
         const { time = 0n } = commonOf(leaf.record);
         while ((waiting.at(-1)?.since ?? Infinity) <= time) running.add(waiting.pop() as Scan);
         for (const ended of this.#take(leaf, [...running])) {

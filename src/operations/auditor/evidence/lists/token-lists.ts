@@ -5,12 +5,6 @@
 
 import { commonOf, recordAs } from '#state-machine/records/index.js';
 import type { SignatureVerifier } from '#base/crypto.js';
-import {
-  fromHistory,
-  type LogReader,
-  type RecordSearch,
-  type TokenSearch,
-} from '../../../cluster-client/log-reader.js';
 import { encode } from '#base/cbor.js';
 import { contentKey, remembering } from '#base/caches/remember.js';
 import { NS_PER_S } from '#base/time/types.js';
@@ -40,16 +34,23 @@ import {
 } from '#evidence/token-lists.js';
 import type { ListAnchors } from './anchored-lists.js';
 import { ListScans, MAX_LISTS_OF_TOKEN } from './list-scans.js';
-import type { SearchedLog } from '../device-search.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf, requireProven } from '../leaf-proof.js';
-import { firstAt, timeAt, type FetchedCheckpoint } from '../receipt.js';
+import { indexOrScan } from '../../scanning.js';
+import {
+  findRecords,
+  timeAt,
+  type Log,
+  type RecordSearch,
+  type TokenSearch,
+  type FetchedCheckpoint,
+} from '../../../cluster-client/log/log.js';
 
 /** Covers leap seconds that this program does not know. */
 const MARGIN = 3n * NS_PER_S;
 
 /** Finds the lists of one device that hold a token: through the index of the log, or else by a scan. */
 export class TokenListFinder {
-  readonly #log: SearchedLog;
+  readonly #log: Log;
   readonly #device: string;
   readonly #scans: ListScans;
   readonly #read = remembering(
@@ -61,7 +62,7 @@ export class TokenListFinder {
     1,
   );
 
-  constructor(log: SearchedLog, device: string) {
+  constructor(log: Log, device: string) {
     this.#log = log;
     this.#device = device;
     this.#scans = new ListScans(log, device);
@@ -86,13 +87,19 @@ export class TokenListFinder {
     if (tokens === null) return [];
     const filter = { type: 'tokenList', device: this.#device };
     const search = { filter, tokens, start: 0, end, limit: Infinity, newest: false };
-    const indexed = await fromHistory(() => this.#log.find?.(search));
-    if (indexed !== null)
-      return indexed.slice(0, MAX_LISTS_OF_TOKEN).map((entry) => requireProven(entry, checkpoint));
-    const found: ProvenLeaf[] = [];
-    for (const index of await this.#scans.leavesOf(tokens, end))
-      found.push(await fetchProvenLeaf(this.#log, index, checkpoint));
-    return found;
+    return indexOrScan(
+      this.#log,
+      async () => {
+        const lists = await findRecords(this.#log, search);
+        return lists.slice(0, MAX_LISTS_OF_TOKEN).map((entry) => requireProven(entry, checkpoint));
+      },
+      async () => {
+        const lists: ProvenLeaf[] = [];
+        for (const index of await this.#scans.leavesOf(tokens, end))
+          lists.push(await fetchProvenLeaf(this.#log, index, checkpoint));
+        return lists;
+      },
+    );
   }
 }
 
@@ -104,7 +111,7 @@ export class TokenListFinder {
 export function verifiedListsFinder(
   trust: BundleTrust,
   verifier: SignatureVerifier,
-): (log: SearchedLog, device: string, token: TimeStampToken) => Promise<VerifiedTokenLists | null> {
+): (log: Log, device: string, token: TimeStampToken) => Promise<VerifiedTokenLists | null> {
   const verify = (published: FetchedCheckpoint) => ({
     checkpoint: checkpointIn(published.note),
     empty: verifyTokenLists({ ...checkpointFields(published), device: '', records: [] }, trust, verifier),
@@ -131,7 +138,7 @@ export function searchOfToken(token: TimeStampToken): TokenSearch | null {
 
 /** The `since` of a list of the device that is recorded right after `end` leaves. No later list has an earlier one. @throws RpcError */
 export async function windowStartAfter(
-  log: LogReader,
+  log: Log,
   genesis: Genesis,
   device: string,
   end: number,
@@ -146,12 +153,12 @@ export async function windowStartAfter(
 
 /** Walks back through the certificates of all devices, and skips those that lie between two others of the same hour. */
 async function certifyingInLog(
-  log: LogReader,
+  log: Log,
   genesis: Genesis,
   end: number,
   now: bigint,
 ): Promise<Certifying | undefined> {
-  const raises = await log.find({
+  const raises = await findRecords(log, {
     filter: { type: 'versionRaised' },
     start: 0,
     end,
@@ -167,7 +174,7 @@ async function certifyingInLog(
   while (found !== null) {
     times.unshift(found.time);
     if (delayStart(times.reduce<Certifying>(certifyingAfter, []), now) > 0n) break;
-    const hourBefore = Math.max(start, await firstAt(log, found.time - CERTIFYING_FOR, end));
+    const hourBefore = Math.max(start, await log.firstAt(found.time - CERTIFYING_FOR, end));
     found =
       (await findCertificate(log, { start: hourBefore, end: found.index, newest: false })) ??
       (await findCertificate(log, { start, end: hourBefore, newest: true }));
@@ -176,11 +183,11 @@ async function certifyingInLog(
 }
 
 async function findCertificate(
-  log: LogReader,
+  log: Log,
   range: Pick<RecordSearch, 'start' | 'end' | 'newest'>,
   device?: string,
 ): Promise<{ readonly index: number; readonly time: bigint } | null> {
-  const [found] = await log.find({ filter: { type: 'certificate', device }, ...range, limit: 1 });
+  const [found] = await findRecords(log, { filter: { type: 'certificate', device }, ...range, limit: 1 });
   return found === undefined ? null : { index: found.index, time: commonOf(recordOf(found.leaf)).time ?? 0n };
 }
 
@@ -195,7 +202,7 @@ const PROOF_BYTES = 48 * HASH_BYTES;
  * @throws RpcError; ProofError
  */
 export async function listFileOfHour(
-  log: Pick<LogReader, 'findPage'>,
+  log: Log,
   device: string,
   hour: number,
   published: FetchedCheckpoint,
@@ -214,7 +221,7 @@ export async function listFileOfHour(
 
 /** Null if they take more than `room` bytes. */
 async function listsOfHour(
-  log: Pick<LogReader, 'findPage'>,
+  log: Log,
   device: string,
   hour: number,
   checkpoint: Checkpoint,

@@ -58,7 +58,7 @@ function upgraded(): AuditedDevice {
 }
 
 const readLog = (world: AuditedDevice): Promise<DoubtsInLog> =>
-  doubtsFromLog(world.log(), world.cluster.leaves.length, world.genesis.members, () => undefined);
+  doubtsFromLog(world.log(), world.cluster.leaves.length, world.genesis.members);
 
 async function nextOrder(world: AuditedDevice): Promise<Order<'enterDoubts'>> {
   const order = orderToEnter(await readLog(world), world.cluster.leaves.length);

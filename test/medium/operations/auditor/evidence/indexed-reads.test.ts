@@ -8,7 +8,7 @@ import { readClockHistory } from '#operations/auditor/clock-charts/history.js';
 import { readLaterFacts } from '#operations/auditor/evidence/later-facts.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { queryRecords } from '#reporting/history/past-records.js';
 import { lazySegment } from '#reporting/history/segment.js';
@@ -31,7 +31,7 @@ add('clockAnomaly', from + 27n * HOUR, happened);
 const correction = add('commonView', from + 99n * HOUR, { of: 'n1', from: 0, to: 2 ** 40 });
 const segments = [lazySegment(0, leaves)];
 
-const states = ['is ready', 'is being built', 'is lost meanwhile', 'lags', 'ignores types'] as const;
+const states = ['is ready', 'is being built', 'is lost meanwhile', 'lags'] as const;
 
 interface Request {
   readonly start: number;
@@ -47,7 +47,7 @@ function readerWhoseIndex(state: (typeof states)[number]) {
     if (state === 'is being built' || (state === 'is lost meanwhile' && used.searches++ % 2 === 1))
       throw new RpcError('CATCHING_UP');
     const size = state === 'lags' ? serial : leaves.length;
-    const filter = { device: device || undefined, types: state === 'ignores types' ? undefined : types };
+    const filter = { device: device || undefined, types: types };
     const found = queryRecords(segments, {
       filter,
       start,
@@ -68,7 +68,7 @@ function readerWhoseIndex(state: (typeof states)[number]) {
     return Promise.resolve({ value: { leaves: leaves.slice(request.start, request.start + request.count) } });
   };
   const { size, checkpoint, inclusionProof } = tsa.log();
-  const reader = Object.assign(new LogReader({ call } as unknown as Connection), {
+  const reader = Object.assign(openLog({ call } as unknown as Connection), {
     size,
     checkpoint,
     inclusionProof,

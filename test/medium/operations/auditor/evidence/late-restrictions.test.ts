@@ -7,10 +7,10 @@ import {
   restrictionsBetween,
   type RestrictionCount,
 } from '#operations/auditor/evidence/late-restrictions.js';
-import type { LogSource } from '#operations/auditor/evidence/receipt.js';
 import { readMeasurementRecord } from '#evidence/log/audit-records.js';
 import { readRestriction } from '#evidence/moment/restriction.js';
 import { Cluster, S, factsOf } from '../../../../support/state-machine/cluster.js';
+import { memoryLog } from '../../../../support/operations/memory-log.js';
 
 /** Two devices that are measured in turn, and both stopped and released in some of the rounds. */
 function story(rounds: number, stopped: ReadonlySet<number>): { cluster: Cluster; device: string } {
@@ -35,14 +35,14 @@ test('the search for late restrictions agrees with a full read, and reads little
   const { cluster, device } = story(900, new Set([3, 4, 290, 400, 401, 700, 899]));
   const { leaves } = cluster;
   let read = 0;
-  const reader = {
+  const reader = memoryLog(leaves, {
     leaves: async function* (start: number, end: number) {
       for (let index = start; index < end; index++) {
         read++;
         yield await Promise.resolve({ index, leaf: leaves[index] as Uint8Array });
       }
     },
-  } as LogSource;
+  });
   const counted = leaves.flatMap((leaf, index): RestrictionCount[] => {
     const measured = readMeasurementRecord(leaf);
     const restrictions = measured?.device === device ? measured.standing?.restrictions : undefined;

@@ -1,13 +1,14 @@
 /** Evidence of an audit that no node remembers any more. */
 
 import test from 'ava';
-import { receiptFromLog, receiptOf } from '#operations/auditor/evidence/receipt.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { NaiveTree } from '../../../../support/audit/naive-tree.js';
 import { MS, clusterId, factsOf, sessionId, signedFacts } from '../../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
+import { memoryLog } from '../../../../support/operations/memory-log.js';
 
 const AUDITS = 70;
 const VOIDED = 3;
@@ -46,17 +47,15 @@ function longLog() {
   const noteAt = (of: number): Uint8Array => fixture.note(policy, of, tree.root(of), ['n1', 'n2']);
   const note = noteAt(size);
   let read = 0;
-  const reader: Parameters<typeof receiptOf>[0] = {
-    receipt: () => Promise.reject(new RpcError('NOT_FOUND')),
+  const reader = memoryLog(tree.leaves, {
     checkpoint: () => Promise.resolve({ note, size, members: new Uint8Array(0) }),
-    size: () => Promise.resolve(size),
     leaves: async function* (start, end) {
       for (let index = start; index < end; index++, read++)
         yield await Promise.resolve({ index, leaf: tree.leaves[index] as Uint8Array });
     },
     inclusionProof: (index, of) =>
       Promise.resolve({ leaf: tree.leaves[index] as Uint8Array, path: tree.path(index, 0, of) }),
-  };
+  });
   return { genesis, cluster, device, reader, size, noteAt, read: () => read };
 }
 
@@ -65,7 +64,7 @@ test('the receipt of an audit that nodes have forgotten is found without reading
   t.is(cluster.stateMachine.audit(device, 1), undefined, 'nodes have forgotten it');
   for (const sequence of [1, 2, 35, AUDITS]) {
     const before = read();
-    const receipt = await receiptOf(reader, device, sequence);
+    const receipt = await receiptFromLog(reader, device, sequence);
     const verdict = verifyCertificateBundle(null, receipt, trustOfGenesis(genesis), nodeVerifier);
     t.true(verdict.ok, JSON.stringify(verdict.ok ? '' : verdict));
     if (verdict.ok) t.like(verdict.statement, { sequence, audited: { device } });
@@ -76,7 +75,7 @@ test('the receipt of an audit that nodes have forgotten is found without reading
     [device, AUDITS + 1],
     ['another', 1],
   ] as const) {
-    const error = await t.throwsAsync(receiptOf(reader, of, sequence), { instanceOf: RpcError });
+    const error = await t.throwsAsync(receiptFromLog(reader, of, sequence), { instanceOf: RpcError });
     t.regex(error.message, /^NOT_FOUND: the log holds no certificate of audit/);
   }
 });

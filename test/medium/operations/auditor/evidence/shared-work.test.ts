@@ -10,11 +10,7 @@ import { momentJudge, queryOfToken } from '#evidence/moment/index.js';
 import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
-import {
-  BracketBuilder,
-  momentFilesFromLog,
-  type BracketSource,
-} from '#operations/auditor/evidence/bracket.js';
+import { BracketBuilder, momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { TokenListFinder } from '#operations/auditor/evidence/lists/token-lists.js';
 import { directorySource, sharedJudging } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
@@ -28,6 +24,8 @@ import { RecordingScene } from '../../../../support/evidence/stories/recording-s
 import { makeToken, unitCertificate } from '../../../../support/evidence/token-maker.js';
 import { release, Scene, stop } from '../../../../support/evidence/stories/token-stories.js';
 import { askAudits } from '../../../../support/evidence/asking.js';
+import type { Log } from '#operations/cluster-client/log/log.js';
+import { memoryLog, withIndex } from '../../../../support/operations/memory-log.js';
 
 const read = (bytes: Uint8Array): TimeStampToken => readTimeStampToken(bytes) as TimeStampToken;
 
@@ -122,9 +120,9 @@ test('a builder that reads through an index gives each token the files that a sc
   const { tsa, tokens } = busy;
   const log = tsa.log();
   const entries = tsa.cluster.leaves.map((leaf, index) => ({ index, leaf }));
-  const findPage: BracketSource['findPage'] = ({ start, end }) =>
+  const findPage: Log['findPage'] = ({ start, end }) =>
     Promise.resolve({ entries: entries.slice(start, end), next: null });
-  const builder = new BracketBuilder({ ...log, findPage }, tsa.device);
+  const builder = new BracketBuilder(withIndex(log, findPage), tsa.device);
   for (const { made: moment } of tokens.map(read).filter((_, i) => i % 4 === 0))
     t.deepEqual(await builder.momentFiles(moment), await momentFilesFromLog(log, tsa.device, moment));
 });
@@ -132,7 +130,7 @@ test('a builder that reads through an index gives each token the files that a sc
 test('without an index, one pass over the log finds the lists of all expected tokens', async (t) => {
   const { log } = newJudge();
   let scanned = 0;
-  const counting: BracketSource = {
+  const counting: Log = {
     ...log,
     leaves: (start, end) => {
       // A search by time reads single leaves.
@@ -151,13 +149,14 @@ test('without an index, one pass over the log finds the lists of all expected to
 });
 
 /** A log that follows the scene, as a node's does. */
-const growingLog = ({ tsa }: Scene): BracketSource => ({
-  checkpoint: (size) => tsa.log().checkpoint(size),
-  size: () => tsa.log().size(),
-  leaves: (start, end) => tsa.log().leaves(start, end),
-  inclusionProof: (index, size) => tsa.log().inclusionProof(index, size),
-  body: (hash) => tsa.log().body(hash),
-});
+const growingLog = ({ tsa }: Scene): Log =>
+  memoryLog([], {
+    checkpoint: (size) => tsa.log().checkpoint(size),
+    size: () => tsa.log().size(),
+    leaves: (start, end) => tsa.log().leaves(start, end),
+    inclusionProof: (index, size) => tsa.log().inclusionProof(index, size),
+    body: (hash) => tsa.log().body(hash),
+  });
 
 function instant(second: number) {
   const time = taiNs(made.earliest + BigInt(second) * NS_PER_S);

@@ -47,5 +47,6 @@ test('a list does not count under a checkpoint with too few signatures, also aft
 test('a list whose proof does not lead to the verified checkpoint is refused', async (t) => {
   const { find } = await recordedToken(t);
   const moved = ((await find())?.records ?? []).map((record) => ({ ...record, index: record.index - 1 }));
-  await t.throwsAsync(find({ find: () => Promise.resolve(moved) }), { code: 'PROOF_INVALID' });
+  const findPage = () => Promise.resolve({ entries: moved, next: null });
+  await t.throwsAsync(find({ isStored: false, findPage }), { code: 'PROOF_INVALID' });
 });

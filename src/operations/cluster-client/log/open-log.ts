@@ -1,0 +1,10 @@
+/** Gives a command or a page the log of its cluster, as far as the person may read it. */
+
+import type { Connection } from '../connection.js';
+import { clusterLog } from './cluster-log.js';
+import type { Log } from './log.js';
+import { subscriberLog } from './subscriber-log.js';
+
+/** @param device the id of the device that the caller reads about. A subscriber needs it to read by position or by time */
+export const openLog = (connection: Connection, device?: string): Log =>
+  connection.isOfSubscriber ? subscriberLog(connection, device) : clusterLog(connection);
