@@ -16,6 +16,7 @@ import type { CborMap } from '#base/cbor.js';
 import type { Acknowledged } from './support/acknowledged.js';
 import { BenchError } from './support/errors.js';
 import { numberOf } from './support/records.js';
+import { hexOf } from '#base/bytes.js';
 
 const SETTLE_TIMEOUT_MS = 60_000;
 const READ_BYTES = 4 << 20;
@@ -57,7 +58,7 @@ async function settled(cluster: LabCluster): Promise<void> {
   while (performance.now() < deadline) {
     const answers = await cluster.operator.callAll('GetStatus', {});
     const states = answers.map((answer) =>
-      'value' in answer ? `${answer.value.appliedIndex} ${answer.value.root.toString('hex')}` : answer.node,
+      'value' in answer ? `${answer.value.appliedIndex} ${hexOf(answer.value.root)}` : answer.node,
     );
     if (new Set(states).size === 1) return;
     await sleep(50);

@@ -6,6 +6,7 @@ import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync 
 import { join, resolve } from 'node:path';
 import { build } from './build.js';
 import { readCommandLine, wrongUse } from './command-line.js';
+import { fieldKindsOf } from './field-kinds.js';
 import { OLDEST_NODE } from './host.js';
 import { libraryPages } from './reference/api.js';
 import { referencePages } from './reference/pages.js';
@@ -49,6 +50,7 @@ for (const name of named(outDir, '.ts')) {
   const path = join(outDir, name);
   writeFileSync(path, readFileSync(path, 'utf8').replaceAll(`${protoDir}/`, 'proto/'));
 }
+writeFileSync(join(outDir, 'field-kinds.ts'), fieldKindsOf(protoDir, named(protoDir, '.proto')));
 
 function writeOldestNode() {
   const origin =

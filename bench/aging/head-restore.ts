@@ -112,7 +112,7 @@ async function growAndLose(site: Site, audits: number, day: number) {
     await appendAudits(cluster, Math.min(left, day));
     await sites.backUpOffsite();
   }
-  const secondCopy = (await cluster.status()).value.logSize;
+  const secondCopy = String((await cluster.status()).value.logSize);
   await appendAudits(cluster, day - day / SNAPSHOTS_A_DAY);
   await sites.keepSnapshot();
   await appendAudits(cluster, day / SNAPSHOTS_A_DAY);

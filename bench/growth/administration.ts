@@ -6,10 +6,10 @@ import { createUnit } from '#lab/rfc3161/unit.js';
 import { hasEverRecorded } from '#operations/operator/recording-units.js';
 import { prepareUnitsChange } from '#operations/operator/units.js';
 import { encodePem } from '#platform/pki/pem.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchClients } from '#operations/cluster-client/answers.js';
 import { findRecords } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
+import type { Client } from '#operations/cluster-client/messages.js';
 import { TIMEOUT_MS } from '../../test/support/cluster/until.js';
 import { registerMany } from '../../test/support/crowd/crowd.js';
 import { stampAtCluster } from './documents.js';
@@ -18,7 +18,7 @@ import type { Cost, Trial } from './trial.js';
 /** A TSA may have 32, which leaves room for the units that are added in the measured runs. */
 const UNITS_OF_TSA = 28;
 
-const clientsOf = async (trial: Trial): Promise<readonly Client__Output[]> =>
+const clientsOf = async (trial: Trial): Promise<readonly Client[]> =>
   fetchClients((await trial.cluster()).access, '');
 
 /** Each row has a file, which every node stores. */

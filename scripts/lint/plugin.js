@@ -1,6 +1,7 @@
 // The project's own lint rules. .oxlintrc.json says to which files each applies, and test/slow/lint/rules.test.ts plants a violation
 // of each kind.
 import { boundaries } from './boundaries.js';
+import { noCallByRole, noGeneratedTypes } from './cluster-client.js';
 import { noSentences } from './no-sentences.js';
 import { noPackedDeclaration, noSpreadLiteral } from './packing.js';
 import { subpathImports } from './subpath-imports.js';
@@ -26,6 +27,8 @@ export default {
   rules: {
     boundaries,
     'subpath-imports': subpathImports,
+    'no-generated-types': noGeneratedTypes,
+    'no-call-by-role': noCallByRole,
     'no-sentences': noSentences,
     'no-packed-declaration': noPackedDeclaration,
     'no-spread-literal': noSpreadLiteral,

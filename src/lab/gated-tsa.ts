@@ -60,7 +60,7 @@ export class GatedTsa {
     const unit = openUnit(device);
     const client = await cluster.retry(() => clientOf(cluster.operator, device.device));
     // Before the first audit, because a token is tied to the units that the audit before it names.
-    if (client.units.length === 0) await addUnit(cluster, device, unit, client.lastSequence === '0');
+    if (client.units.length === 0) await addUnit(cluster, device, unit, client.lastSequence === 0n);
     const server = await startTimeStampServer({ unit, now: () => this.now() });
     this.#started = { device, server };
     const file = join(directory, 'agent.yaml');
@@ -159,7 +159,7 @@ async function addUnit(
   isNew: boolean,
 ): Promise<void> {
   const version = (await cluster.retry(() => cluster.status())).value.stateMachineVersion;
-  const current = new Uint8Array((await cluster.retry(() => clientOf(cluster.operator, device))).units);
+  const current = (await cluster.retry(() => clientOf(cluster.operator, device))).units;
   const units = await cluster.retry(() => fetchUnits(cluster.access, current));
   const details = detailsOf(encodeUnits([...units, certificate]));
   const order = {

@@ -16,10 +16,10 @@ import {
 } from '#operations/operator/submit-order.js';
 import { Connection, type ClusterAccess } from '#operations/cluster-client/connection.js';
 import { readCredentials } from '#operations/cluster-client/credentials.js';
+import type { Status } from '#operations/cluster-client/messages.js';
 import { readMono } from '#clock/monotonic.js';
 import type { AuditPolicy } from '#state-machine/model.js';
 import type { Order } from '#state-machine/orders/index.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { connect, type ConnectOptions, type TsaClient } from '#sdk/index.js';
 import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
@@ -293,7 +293,7 @@ export class LabCluster {
   }
 
   /** Status as one node sees it. */
-  statusOf(node: string, withinMs?: number): Promise<GetStatusResponse__Output> {
+  statusOf(node: string, withinMs?: number): Promise<Status> {
     return this.ask(node, async (connection) => {
       const { value } = await connection.call('GetStatus', {}, withinMs);
       return value;
@@ -363,7 +363,7 @@ export class LabCluster {
   }
 
   /** Status as the first node that answers sees it. */
-  status(): Promise<{ readonly value: GetStatusResponse__Output; readonly node: string }> {
+  status(): Promise<{ readonly value: Status; readonly node: string }> {
     return this.#connection.call('GetStatus', {});
   }
 

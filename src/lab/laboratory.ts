@@ -181,8 +181,7 @@ export class Laboratory {
     const deadline = performance.now() + CLOCKS_TIMEOUT_MS;
     for (const node of this.cluster.names) {
       const isSynchronised = async (): Promise<boolean> =>
-        (await this.cluster.retry(() => this.cluster.statusOf(node))).clockState ===
-        'CLOCK_STATE_SYNCHRONISED';
+        (await this.cluster.retry(() => this.cluster.statusOf(node))).clockState === 'synchronised';
       while (!(await isSynchronised()) && performance.now() < deadline) await delay(50);
     }
   }

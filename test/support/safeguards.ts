@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { parse } from 'yaml';
-import { surveyOf, type Clock, type Status } from '#operations/cluster-client/survey.js';
+import { surveyOf } from '#operations/cluster-client/survey.js';
 import { assess, type StaffOverviewFacts } from '#console/routes/assessment.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { FindingBoard } from '#node/runtime/findings/board.js';
@@ -19,6 +19,7 @@ import type { StatusMessage } from '#rpc/backend.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { snapshot } from './rpc/metrics-snapshot.js';
 import { twoNodes } from './taactl/two-nodes.js';
+import { receivedStatus, receivedClock } from './operations/received.js';
 
 /** What a node's monitors compute on demand, beside what they log. */
 export interface Computed {
@@ -113,8 +114,8 @@ async function observer(t: ExecutionContext) {
     });
     const seen = [first, second].map(({ backend: { admin } }, i) => ({
       node: `n${i + 1}`,
-      status: admin.status() as Status,
-      clock: admin.clock() as Clock,
+      status: receivedStatus(admin.status()),
+      clock: receivedClock(admin.clock()),
     }));
     const doctor = await ask('doctor');
     const status = await ask('status');

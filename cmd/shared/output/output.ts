@@ -14,7 +14,15 @@ import { usageError } from '#operations/cluster-client/errors.js';
 export const outputFormats = ['table', 'wide', 'json', 'yaml'] as const;
 export type OutputFormat = (typeof outputFormats)[number];
 
-export type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
+/** A `bigint` is printed as a decimal string. */
+export type Json =
+  | string
+  | number
+  | bigint
+  | boolean
+  | null
+  | readonly Json[]
+  | { readonly [key: string]: Json };
 
 /** A destination for text, such as `process.stdout`. */
 export interface Sink {

@@ -25,12 +25,13 @@ const countEndings = /(Index|Size|Leaf|Term|Sequence|Version|Order|Samples|Round
 function companionFields(key: string, value: Json): readonly (readonly [string, Json])[] {
   const isNs = key.endsWith('Ns');
   if (isNs && value === null) return [[key.replace(/Ns$/, 'Seconds'), null]];
-  if (typeof value !== 'string' || !/^-?\d{1,20}$/.test(value)) return [];
+  if (typeof value !== 'bigint' && !(typeof value === 'string' && /^-?\d{1,20}$/.test(value))) return [];
   if (isNs) return [[key.replace(/Ns$/, 'Seconds'), Number(`${value}e-9`)]];
   return counts.has(key) || countEndings.test(key) ? [[`${key}Number`, Number(value)]] : [];
 }
 
 export function withPlainNumbers(value: Json): Json {
+  if (typeof value === 'bigint') return String(value);
   if (Array.isArray(value)) return value.map(withPlainNumbers);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(

@@ -10,7 +10,7 @@ export { printable, widthOf };
 
 export interface TableColumn<Row> {
   readonly title: string;
-  readonly value: (row: Row) => string;
+  readonly value: (row: Row) => string | bigint;
   /** Right-aligns the column. */
   readonly right?: boolean;
   /** A shorter value, used when the table is too wide. */
@@ -38,7 +38,7 @@ export function withMaxWidth(columns: number, render: () => string, forTerminal 
 export function renderTable<Row>(columns: readonly TableColumn<Row>[], rows: readonly Row[]): string {
   const fill = (column: TableColumn<Row>, value = column.value) => ({
     ...column,
-    cells: [column.title.toUpperCase(), ...rows.map((row) => printable(value(row)))],
+    cells: [column.title.toUpperCase(), ...rows.map((row) => printable(String(value(row))))],
   });
   const whole = columns.map((column) => fill(column));
   const fits = whole.reduce((sum, { cells }) => sum + widest(cells) + GAP, -GAP) <= limit;
@@ -116,10 +116,10 @@ function linesOfRow(columns: readonly Shown[], row: number): readonly string[] {
 
 /** Renders one name and value on each line. A value that does not fit into `columns` continues below itself. */
 export function renderFields(
-  fields: readonly (readonly [name: string, value: string])[],
+  fields: readonly (readonly [name: string, value: string | bigint])[],
   columns = isTerminal ? limit : Infinity,
 ): string {
-  const lines = fields.map(([name, value]) => [printable(name), printable(value)] as const);
+  const lines = fields.map(([name, value]) => [printable(name), printable(String(value))] as const);
   const width = widest(lines.map(([name]) => name));
   const room = Math.max(columns - width - GAP, MIN_VALUE_WIDTH);
   return lines

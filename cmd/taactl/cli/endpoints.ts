@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { Connection, Endpoint } from '#operations/cluster-client/connection.js';
+import type { Status } from '#operations/cluster-client/messages.js';
 import { isIdentityName } from '#evidence/identity.js';
-import type { GetStatusResponse__Output as Status } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { parseHostPort } from '#platform/wire/host-port.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 

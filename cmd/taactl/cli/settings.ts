@@ -281,20 +281,6 @@ interface ConnectedToEach extends ClusterAccess {
   readonly follow: () => void;
 }
 
-/** Whether the command will connect with a subscriber's certificate, which cannot read the whole log. */
-export async function connectsAsSubscriber(
-  flags: GlobalFlags & { readonly dataDir?: string | undefined },
-  session: Session,
-): Promise<boolean> {
-  const cert = flags.dataDir === undefined ? resolveFlags(flags, session).cert : undefined;
-  if (cert === undefined) return false;
-  const { certificatesIn } = await import('#operations/cluster-client/credentials.js');
-  const { parseCertificate } = await import('#base/x509.js');
-  return certificatesIn(cert).some((der) =>
-    parseCertificate(der).uris.some((uri) => /^taa:\/\/[^/]+\/subscriber\//.test(uri)),
-  );
-}
-
 /** The refusal of a key in the clear outside a laboratory. */
 export async function unencryptedKeyError(flags: GlobalFlags): Promise<CliError> {
   const { notEncrypted } = await import('#operations/cluster-client/credentials.js');

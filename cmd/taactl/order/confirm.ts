@@ -3,9 +3,9 @@
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { isNamedExactly, lookUpDevice } from '#operations/cluster-client/device-lookup.js';
 import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
+import type { Client } from '#operations/cluster-client/messages.js';
 import { deviceLabel } from '#operations/operator/orders/target.js';
 import { safeText } from '#base/safe-text.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { GlobalFlags, Session } from '../cli/settings.js';
 
 /** Whether a person at a terminal reads the output, and can answer. */
@@ -39,7 +39,7 @@ export async function confirmPrefix(
   flags: GlobalFlags,
   session: Session,
   typed: string,
-  found: Pick<Client__Output, 'device' | 'identity' | 'subscriber'>,
+  found: Pick<Client, 'device' | 'identity' | 'subscriber'>,
 ): Promise<void> {
   if (isNamedExactly(found, typed)) return;
   await confirm(
@@ -54,7 +54,7 @@ export async function lookUpConfirmed(
   flags: GlobalFlags & { readonly device: string },
   session: Session,
   connected: ClusterAccess,
-): Promise<Client__Output> {
+): Promise<Client> {
   const client = await lookUpDevice(connected, flags.device);
   await confirmPrefix(flags, session, flags.device, client);
   return client;

@@ -28,7 +28,7 @@ export function noteWaiting(
     fields: [
       ['waits for', missingSignaturesText(waiting)],
       ['who can approve', approvers.join(', ') || 'nobody now'],
-      ['waits until', waitsUntilText(BigInt(untilTaiNs))],
+      ['waits until', waitsUntilText(untilTaiNs)],
     ],
   };
 }

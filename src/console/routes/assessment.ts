@@ -105,9 +105,7 @@ export function assess(
     notes: groups('note'),
     now: survey.isTimeKnown ? label(now) : null,
     laboratory: best.laboratory,
-    isAtLeapSecond: survey.seen.some(
-      ({ clock }) => servesTime(clock) && clock.leap === 'LEAP_STATE_IN_PROGRESS',
-    ),
+    isAtLeapSecond: survey.seen.some(({ clock }) => servesTime(clock) && clock.leap === 'inProgress'),
     verdict: summary === null ? ownVerdictOf(concerns, own) : verdictOf(summary, concerns),
     isIdle: summary?.isIdle ?? false,
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],

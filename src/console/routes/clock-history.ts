@@ -45,7 +45,7 @@ export async function readClockHistory(
       ? single.flatMap(pointOf).filter(isShown)
       : steps.map((step) => ({
           at: placeOf(step, grid, period),
-          label: label(BigInt(step.fromTaiNs) + grid.step / 2n),
+          label: label(step.fromTaiNs + grid.step / 2n),
           lowest: Number(step.lowestNs),
           highest: Number(step.highestNs),
           uncertainty: null,

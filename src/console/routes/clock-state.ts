@@ -1,7 +1,7 @@
 /** A node's clock and its limits, for the pages. */
 
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { clockStates } from '#platform/wire/mapping/common.js';
+import { present } from '#platform/wire/fields.js';
 import type { ClockLimits, ClockNow, ClockOutage } from '../view/clock-state.js';
 import { waitsForPerson } from '#operations/cluster-client/clocks.js';
 import { outageCauses } from '#operations/operator/doctor/outage-causes.js';
@@ -9,21 +9,21 @@ import {
   auditingNodes,
   noAuditingClock,
   servesTime,
-  type Clock,
   type Survey,
   type SurveyedNode,
 } from '#operations/cluster-client/survey.js';
+import type { Clock } from '#operations/cluster-client/messages.js';
 
 export function clockNowOf(clock: Clock): ClockNow {
   const { now } = clock;
   const isServed = now !== null && servesTime(clock);
   return {
-    lastsS: isServed && clock.holdoverLeftNs !== '0' ? Number(clock.holdoverLeftNs) / 1e9 : null,
-    sampleAgeS: clock.referenceAgeNs === '0' ? null : Number(clock.referenceAgeNs) / 1e9,
+    lastsS: isServed && clock.holdoverLeftNs !== 0n ? Number(clock.holdoverLeftNs) / 1e9 : null,
+    sampleAgeS: clock.referenceAgeNs === 0n ? null : Number(clock.referenceAgeNs) / 1e9,
     isCarriedByStandard: clock.carriedBy === 'standard',
-    state: clockStates.ours('state', clock.state),
+    state: present('state', clock.state),
     waitsForPerson: waitsForPerson(clock),
-    bound: isServed ? Number(BigInt(now.latestTaiNs) - BigInt(now.earliestTaiNs)) / 2 : null,
+    bound: isServed ? Number(now.latestTaiNs - now.earliestTaiNs) / 2 : null,
   };
 }
 
@@ -50,7 +50,7 @@ export function clockOutageOf(survey: Survey): ClockOutage | null {
 
 /** Returns null for a subscriber, who may not read the policy. */
 export async function limitsOf(connection: Connection): Promise<ClockLimits | null> {
-  if (connection.isOfSubscriber) return null;
+  if (!connection.offers('GetPolicy')) return null;
   const { value } = await connection.call('GetPolicy', {});
   return { alarm: Number(value.taaAlarmNs), stop: Number(value.taaStopNs) };
 }

@@ -5,7 +5,8 @@ import { jsonHandler, type ConsolePage } from '../route.js';
 import { clockHistory, clocks, type NodeClock, type ClockSourceView } from '../view/clocks/api.js';
 import { readClockHistory } from './clock-history.js';
 import { clockNowOf, limitsOf } from './clock-state.js';
-import { survey, type Clock } from '#operations/cluster-client/survey.js';
+import { survey } from '#operations/cluster-client/survey.js';
+import type { Clock } from '#operations/cluster-client/messages.js';
 
 export const clocksPage: ConsolePage = {
   id: 'clocks',

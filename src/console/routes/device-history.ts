@@ -8,7 +8,6 @@ import { recordOf } from '#evidence/log/audit-records.js';
 import { commonOf } from '#state-machine/records/index.js';
 import { reportMessagesIn } from '#reporting/reports/rendering/messages.js';
 import { concernsDevice, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
-import type { TrendStep__Output } from '#platform/wire/gen/taa/v1/TrendStep.js';
 import type { PastAuditMessage } from '#platform/wire/past-audits.js';
 import type { RequestFields } from '../route.js';
 import { translate } from '../view/language.js';
@@ -21,7 +20,10 @@ import { matterOfDoubt } from './matters.js';
 import { survey } from '#operations/cluster-client/survey.js';
 import { findRecords } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
+import type { Answer } from '#operations/cluster-client/messages.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf, type Grid } from './trend.js';
+
+type TrendStep = Answer<'GetTrend'>['steps'][number];
 
 const MOST_ROWS = 12;
 /** How many audits are searched for times without a lease: a day of them, at one a minute. */
@@ -69,7 +71,7 @@ export async function readDeviceHistory(
     step: steps.some(({ count }) => count > 1) ? Number(grid.step / NS_PER_MS) : 0,
     points: steps.map((step) => ({
       at: placeOf(step, grid, period),
-      label: label(BigInt(step.fromTaiNs) + grid.step / 2n),
+      label: label(step.fromTaiNs + grid.step / 2n),
       found: step.measured ? { low: Number(step.lowestNs), high: Number(step.highestNs) } : null,
       count: step.count,
       failed: step.faults,
@@ -102,7 +104,7 @@ async function stopsBetween(
   return records.map(({ leaf }) => commonOf(recordOf(leaf)).time ?? 0n).filter((time) => !standing.has(time));
 }
 
-type Slice = Grid & { readonly steps: readonly TrendStep__Output[] };
+type Slice = Grid & { readonly steps: readonly TrendStep[] };
 
 /** @param slices like the result, newest first */
 async function newestAudits(
@@ -123,17 +125,13 @@ async function newestAudits(
 }
 
 /** The start of the newest steps that hold `wanted` audits, or all audits if there are fewer; null if there are none to fetch. */
-function beginningOfNewest(
-  steps: readonly TrendStep__Output[],
-  failed: boolean,
-  wanted: number,
-): bigint | null {
+function beginningOfNewest(steps: readonly TrendStep[], failed: boolean, wanted: number): bigint | null {
   let from = null as bigint | null;
   let found = 0;
   for (const step of steps.toReversed()) {
     if (found >= wanted) break;
     const count = failed ? step.faults + step.undecided : step.count;
-    if (count > 0) from = BigInt(step.fromTaiNs);
+    if (count > 0) from = step.fromTaiNs;
     found += count;
   }
   return from;

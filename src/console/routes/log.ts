@@ -34,7 +34,7 @@ async function readFilterOptions(connection: Connection): Promise<FilterOptions>
   const devices = clients
     .map(({ device, identity }) => ({ id: device, name: parseIdentity(identity).name }))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-  if (connection.isOfSubscriber) return { devices, types: [], nodes: [], people: [] };
+  if (openLog(connection).isPartial) return { devices, types: [], nodes: [], people: [] };
   const [status, people] = await Promise.all([
     fetchCurrentStatus(connection),
     connection.call('ListPeople', {}),

@@ -8,8 +8,6 @@ import { recordOf } from '#evidence/log/audit-records.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { EVERYBODY } from '#state-machine/register/entry.js';
 import { endOfPeriod, type Doubt } from '#evidence/doubts/doubt.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import type { Concern__Output } from '#platform/wire/gen/taa/v1/Concern.js';
 import type { AlertState } from '#operations/cluster-client/device-troubles.js';
 import type { Bilingual } from '../view/language.js';
 import type { Matter } from '../view/matters.js';
@@ -17,11 +15,14 @@ import { label } from './instants.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
 import { findRecords, nullIfCatchingUp, type Log } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
+import type { Answer, Client } from '#operations/cluster-client/messages.js';
+
+type Concern = Answer<'ListConcerns'>['concerns'][number];
 
 /** The names of devices by their ids. */
 export type DeviceNames = ReadonlyMap<string, string>;
 
-export const deviceNames = (clients: readonly Client__Output[]): DeviceNames =>
+export const deviceNames = (clients: readonly Client[]): DeviceNames =>
   new Map(clients.map((client) => [client.device, nameOf(client)]));
 
 export const titleOf = (kind: string, cause: string): Bilingual => ({
@@ -47,7 +48,7 @@ function periodOf(
 
 /** The node lists a concern once for each device. A hold of a hundred devices is shown as one matter. @param now TAI ns */
 export function mattersOfConcerns(
-  concerns: readonly Concern__Output[],
+  concerns: readonly Concern[],
   names: DeviceNames,
   now: bigint,
   standing: StandingTimes,
@@ -62,7 +63,7 @@ export function mattersOfConcerns(
 }
 
 /** An incident of the cause `emergencyStop` is opened right after its stop, which is either that of one TSA or that of the service. */
-function withStoppedDevice(concern: Concern__Output, all: readonly Concern__Output[]): Concern__Output {
+function withStoppedDevice(concern: Concern, all: readonly Concern[]): Concern {
   if (concern.kind !== 'incident' || concern.cause !== 'emergencyStop') return concern;
   const stop = all
     .filter(({ kind }) => kind === 'stop' || kind === 'emergency')
@@ -86,14 +87,9 @@ const deviceStateByKind: Readonly<Partial<Record<string, AlertState>>> = {
   keySuspended: 'suspended',
 };
 
-function matterOfConcern(
-  concern: Concern__Output,
-  names: DeviceNames,
-  now: bigint,
-  standing: StandingTimes,
-): Matter {
+function matterOfConcern(concern: Concern, names: DeviceNames, now: bigint, standing: StandingTimes): Matter {
   const { kind, cause, number, device, node, site, reason, open, withdrawn } = concern;
-  const since = BigInt(concern.sinceTaiNs);
+  const since = concern.sinceTaiNs;
   return {
     title: titleOf(kind, cause),
     number: Number(number) || null,
@@ -101,7 +97,7 @@ function matterOfConcern(
     about: [...new Set([node, site])].filter((name) => name !== ''),
     reason,
     // What is only planned has the times of its order, and of no record.
-    ...periodOf(since, BigInt(concern.untilTaiNs), since > now ? NO_STANDING_TIMES : standing),
+    ...periodOf(since, concern.untilTaiNs, since > now ? NO_STANDING_TIMES : standing),
     status: open ? 'open' : withdrawn ? 'withdrawn' : since > now ? 'planned' : 'ended',
     deviceState: deviceStateByKind[kind],
     stolenKeySigns: kind === 'doubt' ? signedByStolenKey[cause] : undefined,

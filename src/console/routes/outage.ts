@@ -4,7 +4,7 @@ import type { Connection } from '#operations/cluster-client/connection.js';
 import { listClients } from '#operations/cluster-client/devices.js';
 import { survey } from '#operations/cluster-client/survey.js';
 import { stoppages, summarise } from '#operations/operator/doctor/summary.js';
-import { checkService } from '#operations/operator/subscribers/no-service.js';
+import { checkService } from '#operations/cluster-client/no-service.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { jsonHandler } from '../route.js';
 import { currentOutage, type Outage } from '../view/outage.js';
@@ -13,7 +13,9 @@ import { clockOutageOf } from './clock-state.js';
 
 export const outageHandler = jsonHandler(currentOutage, async (_query, { connection }) => {
   try {
-    return await (connection.isOfSubscriber ? fetchForSubscriber(connection) : fetchForStaff(connection));
+    return await (connection.offers('ListInterruptions')
+      ? fetchVerdict(connection)
+      : inferOutage(connection));
   } catch (error) {
     const isUnanswered = error instanceof RpcError && noAnswers.includes(error.reason);
     if (!isUnanswered) throw error;
@@ -23,13 +25,14 @@ export const outageHandler = jsonHandler(currentOutage, async (_query, { connect
 
 const noAnswers: readonly string[] = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'SHUTTING_DOWN'];
 
-async function fetchForSubscriber(connection: Connection): Promise<Outage | null> {
+/** A node tells a subscriber neither its faults nor its interruptions. */
+async function inferOutage(connection: Connection): Promise<Outage | null> {
   const found = await survey(connection);
   const { isWithoutService } = await checkService(connection, found, await listClients(connection, found));
   return isWithoutService ? { verdict: 'ownNoService', clocks: null } : null;
 }
 
-async function fetchForStaff(connection: Connection): Promise<Outage | null> {
+async function fetchVerdict(connection: Connection): Promise<Outage | null> {
   // News of a lost majority must not wait for a majority.
   const local = connection.forTask({ isLocal: true });
   const found = await survey(local);

@@ -8,8 +8,6 @@ import { listDoubts, type DoubtsOfNode } from '#operations/cluster-client/doubts
 import { isLasting, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
 import { withoutProposed } from '#evidence/doubts/proposals.js';
 import type { DoubtWarning } from '#platform/wire/facts/findings.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEntry.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
 import { jumpIn } from '../view/clocks/events.js';
 import { MOST_NAMED } from '#operations/operator/doctor/tsa-names.js';
@@ -32,10 +30,13 @@ import {
   matterOfIncident,
   type DeviceNames,
 } from './matters.js';
-import { checkService } from '#operations/operator/subscribers/no-service.js';
+import { checkService } from '#operations/cluster-client/no-service.js';
 import { survey } from '#operations/cluster-client/survey.js';
 import { findRecords, nullIfCatchingUp } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
+import type { Answer, Client } from '#operations/cluster-client/messages.js';
+
+type RegisterEntry = Answer<'ListEntries'>['entries'][number];
 
 /** For how long a disruption of a clock is shown. Unit: ns. */
 const DISRUPTION_SHOWN = 86_400_000_000_000n;
@@ -51,7 +52,7 @@ export const overviewPage: ConsolePage = {
       const found = await survey(connection);
       const clients = await listClients(connection, found);
       const devices = await devicesOf(connection, clients, found);
-      const known = connection.isOfSubscriber
+      const known = connection.offers('ListConcerns')
         ? {
             ...(await readSubscriberFacts(connection, clients, found.now)),
             isWithoutService: (await checkService(connection, found, clients)).isWithoutService,
@@ -64,7 +65,7 @@ export const overviewPage: ConsolePage = {
 
 async function readSubscriberFacts(
   connection: Connection,
-  clients: readonly Client__Output[],
+  clients: readonly Client[],
   now: bigint,
 ): Promise<SubscriberOverviewFacts> {
   const listed = await connection.call('ListConcerns', {}).catch(nullIfCatchingUp);
@@ -118,7 +119,7 @@ async function readStaffFacts(
 /** A proposed doubt is told once: not again as a doubt in force, as its incident, or as a warning of the nodes. */
 function doubtFactsOf(
   listed: DoubtsOfNode | null,
-  asking: readonly RegisterEntry__Output[],
+  asking: readonly RegisterEntry[],
   names: DeviceNames,
 ): Pick<StaffOverviewFacts, 'doubts' | 'proposedDoubts' | 'restatedWarnings'> {
   const proposed = listed?.proposed.map((doubt): Doubt => ({ ...doubt, proposed: true })) ?? [];
@@ -144,9 +145,9 @@ function doubtFactsOf(
 
 async function askingForDecision(
   connection: Connection,
-  incidents: readonly RegisterEntry__Output[],
-): Promise<readonly RegisterEntry__Output[]> {
-  const asking: RegisterEntry__Output[] = [];
+  incidents: readonly RegisterEntry[],
+): Promise<readonly RegisterEntry[]> {
+  const asking: RegisterEntry[] = [];
   for (const incident of incidents)
     if ((await causeOfIncident(connection, Number(incident.openedLeaf))) === 'doubtProposed')
       asking.push(incident);
@@ -154,14 +155,14 @@ async function askingForDecision(
 }
 
 /** Those that are open. */
-async function incidentsOf(connection: Connection): Promise<readonly RegisterEntry__Output[]> {
+async function incidentsOf(connection: Connection): Promise<readonly RegisterEntry[]> {
   const entries = await listEntries(connection, { withoutTexts: true });
-  return entries.filter(({ kind, closedTaiNs }) => kind === 'incident' && closedTaiNs === '0');
+  return entries.filter(({ kind, closedTaiNs }) => kind === 'incident' && closedTaiNs === 0n);
 }
 
 async function mattersOfIncidents(
   connection: Connection,
-  open: readonly RegisterEntry__Output[],
+  open: readonly RegisterEntry[],
   names: DeviceNames,
 ): Promise<Matters> {
   const newest: Matter[] = [];
@@ -175,7 +176,7 @@ async function mattersOfIncidents(
     const incident = {
       number: Number(number),
       opened: Number(openedLeaf),
-      since: BigInt(sinceTaiNs),
+      since: sinceTaiNs,
       title,
       sites,
       subscribers,

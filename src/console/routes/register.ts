@@ -51,7 +51,7 @@ async function fetchWaitingOrders({ connection }: ClusterAccess): Promise<readon
       approvedBy,
       approvers,
       missing: missingSignatures(waiting),
-      until: isBeforeFirstTime(BigInt(untilTaiNs)) ? null : label(BigInt(untilTaiNs)),
+      until: isBeforeFirstTime(untilTaiNs) ? null : label(untilTaiNs),
     };
   });
 }
@@ -66,7 +66,7 @@ async function fetchOpenEntries(
     connection.call('GetStatus', {}),
   ]);
   // The criteria on the same page use cluster time, which may be ahead in a laboratory.
-  const day = Math.max(today(), Math.floor(posixMs(BigInt(status.value.clusterTimeTaiNs)) / 86_400_000));
+  const day = Math.max(today(), Math.floor(posixMs(status.value.clusterTimeTaiNs) / 86_400_000));
   const incidents = await fetchOpenIncidents(connected, entries);
   const open = entries.flatMap((entry): readonly api.Entry[] => {
     const status = entryStatusOf(entry, day, drillDays);

@@ -21,29 +21,22 @@ import { formatMonth, parseMonth } from '#base/time/month.js';
 import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
 import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import { encodeReportReceipt } from '#evidence/report-receipt.js';
-import {
-  fileNameOf,
-  reportFromLog,
-  reportFromNode,
-  findReportRecord,
-} from '#operations/auditor/reports/get.js';
-import { clusterReportSource, listReportRecords } from '#operations/auditor/reports/log.js';
-import {
-  ownReport,
-  ownReports,
-  requireSigned,
-  type WantedReport,
-} from '#operations/auditor/reports/own-reports.js';
+import { fileNameOf, reportFromLog, findReportRecord, openReports } from '#operations/auditor/reports/get.js';
+import type { ReportSource } from '#operations/auditor/reports/log.js';
+import { ownReport, requireSigned, type WantedReport } from '#operations/auditor/reports/own-reports.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
 
 const NOTICES = 20;
 
+/** @param given the genesis file that the user trusts; null to use a node's */
+async function trustedGenesis({ connection }: ClusterAccess, given: Uint8Array | null): Promise<Genesis> {
+  const file = given ?? (await connection.call('GetGenesis', {})).value.genesis;
+  return verifyGenesis(file, nodeVerifier).genesis;
+}
+
 async function reportsFor(connected: ClusterAccess): Promise<readonly Report[]> {
-  const { connection } = connected;
-  const all = connection.isOfSubscriber
-    ? await ownReports(connected, undefined)
-    : await listReportRecords(await clusterReportSource(connection));
+  const all = await (await openReports(connected, () => trustedGenesis(connected, null))).list();
   return all
     .toSorted((a, b) => b.month - a.month || a.subscriber.localeCompare(b.subscriber) || b.number - a.number)
     .map(({ subscriber, month, number, confirmedBy, disputedBy }) => ({
@@ -66,12 +59,12 @@ async function noticesFor({ connection }: ClusterAccess, subscriber: string, lan
     const { topic, subject, text, values } = value;
     const id = values['device'];
     const device = id === undefined ? null : { id, name: names.get(id) ?? id };
-    const time = timeTaiNs === '0' ? null : label(BigInt(timeTaiNs));
+    const time = timeTaiNs === 0n ? null : label(timeTaiNs);
     const isAboutReport = topic === 'reportMade';
     notices.push({
       notice: Number(notice),
       time,
-      ...(standing.has(BigInt(timeTaiNs)) && { isStanding: true }),
+      ...(standing.has(timeTaiNs) && { isStanding: true }),
       device,
       isAboutReport,
       subject,
@@ -83,8 +76,12 @@ async function noticesFor({ connection }: ClusterAccess, subscriber: string, lan
 }
 
 /** Staff do not call the subscribers' service, so their receipt is assembled from the log. It is verified like a subscriber's. */
-async function receiptFromLog({ connection }: ClusterAccess, wanted: WantedReport, genesis: Genesis) {
-  const reports = await clusterReportSource(connection);
+async function receiptFromLog(
+  { connection }: ClusterAccess,
+  reports: ReportSource,
+  wanted: WantedReport,
+  genesis: Genesis,
+) {
   const { leaf, confirmedLeaf, number } = await findReportRecord(reports, wanted);
   if (confirmedLeaf === null)
     throw new Refusal('NOT_FOUND', 'a report has a receipt once a second site has confirmed it');
@@ -113,35 +110,33 @@ export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
   routes: [
     jsonHandler(listReports, (_asked, connected) => reportsFor(connected)),
     jsonHandler(reportDay, async (_asked, { connection }) => {
-      const { value } = await connection.call(connection.isOfSubscriber ? 'ListReports' : 'GetPolicy', {});
+      const { value } = await connection.call(
+        connection.offers('GetPolicy') ? 'GetPolicy' : 'ListReports',
+        {},
+      );
       return value.reportDay || null;
     }),
     jsonHandler(listNotices, (asked, connected) =>
       noticesFor(connected, asked.text('subscriber'), asked.text('language')),
     ),
     fileHandler(reportFile, async (asked, connected) => {
-      const { connection } = connected;
       const month = parseMonth(asked.text('month'));
       const format = formats.find((name) => name === asked.text('format'));
       const language = languages.find((name) => name === asked.text('language'));
       if (month === null || format === undefined || language === undefined)
         throw new Refusal('MALFORMED_MESSAGE', 'there is no such month, format or language');
       const wanted = { subscriber: asked.text('subscriber'), month, number: asked.number('number') };
-      const trusted = async () =>
-        verifyGenesis(
-          genesis ?? new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
-          nodeVerifier,
-        ).genesis;
+      const trusted = () => trustedGenesis(connected, genesis);
+      const reports = await openReports(connected, trusted);
       if (format === 'receipt') {
-        const { number, receipt } = connection.isOfSubscriber
-          ? await ownReport(connected, wanted, trusted)
-          : await receiptFromLog(connected, wanted, await trusted());
+        const { number, receipt } =
+          reports.log === null
+            ? await ownReport(connected, wanted, trusted)
+            : await receiptFromLog(connected, reports.log, wanted, await trusted());
         // The same file name as `taactl report get` uses.
         return { name: `${fileNameOf(wanted, number, 'cbor')}.receipt`, bytes: receipt };
       }
-      const { record, contents } = connection.isOfSubscriber
-        ? await reportFromNode(connected, wanted, { format, language }, trusted)
-        : await reportFromLog(await clusterReportSource(connection), wanted, { format, language });
+      const { record, contents } = await reports.file(wanted, { format, language });
       return {
         name: fileNameOf(wanted, record.number, format),
         bytes: bytesIn(contents),

@@ -1,12 +1,14 @@
 /** Splits a page's time window into trend queries that a node can answer quickly. */
 
 import type { Connection } from '#operations/cluster-client/connection.js';
-import type { TrendStep__Output } from '#platform/wire/gen/taa/v1/TrendStep.js';
 import type { RequestFields } from '../route.js';
 import type { Period } from '../view/plot.js';
 import { boundedSpan, DAY, MINUTE, type Window } from '../view/window.js';
 import { posixMs, taiOfMs } from './instants.js';
 import type { Survey } from '#operations/cluster-client/survey.js';
+import type { Answer } from '#operations/cluster-client/messages.js';
+
+type TrendStep = Answer<'GetTrend'>['steps'][number];
 
 export const NS_PER_MS = 1_000_000n;
 /** Roughly the number of points that fit in a plot. */
@@ -61,11 +63,11 @@ export async function trendOf(
   connection: Connection,
   { from, to, step }: Grid,
   of: { readonly device: string } | { readonly node: string; readonly start: number; readonly end: number },
-): Promise<readonly TrendStep__Output[]> {
-  const span = { fromTaiNs: String(from), toTaiNs: String(to), stepNs: String(step) };
+): Promise<readonly TrendStep[]> {
+  const span = { fromTaiNs: from, toTaiNs: to, stepNs: step };
   return (await connection.call('GetTrend', { ...of, ...span }, SLICE_DEADLINE_MS)).value.steps;
 }
 
 /** Where a step is drawn: in its middle, but inside the period. */
-export const placeOf = ({ fromTaiNs }: TrendStep__Output, { step }: Grid, { from, to }: Period): number =>
-  Math.min(to, Math.max(from, posixMs(BigInt(fromTaiNs) + step / 2n)));
+export const placeOf = ({ fromTaiNs }: TrendStep, { step }: Grid, { from, to }: Period): number =>
+  Math.min(to, Math.max(from, posixMs(fromTaiNs + step / 2n)));

@@ -7,7 +7,7 @@ import { readDeviceHistory } from './device-history.js';
 import { evidenceRoutes } from './evidence.js';
 import { clientOf, listClients, deviceOf, devicesOf } from '#operations/cluster-client/devices.js';
 import { printedCertificateRoute } from './printed-certificate.js';
-import { checkService } from '#operations/operator/subscribers/no-service.js';
+import { checkService } from '#operations/cluster-client/no-service.js';
 import { label } from './instants.js';
 import { SURVEY_TIMEOUT_MS, survey } from '#operations/cluster-client/survey.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';

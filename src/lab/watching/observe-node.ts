@@ -1,11 +1,9 @@
 /** Observes one laboratory node, with the same calls as `taactl status` and `taactl clock status`. */
 
-import { taiNs } from '#base/time/types.js';
-import type { GetClockResponse__Output as Clock } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output as Status } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { LabCluster } from '../lab-cluster.js';
 import type { NodeAnswer, NodeObservation } from './observation.js';
+import type { Clock, Status } from '#operations/cluster-client/messages.js';
 
 const CALL_TIMEOUT_MS = 3_000;
 
@@ -27,23 +25,22 @@ export async function observeNode(cluster: LabCluster, name: string): Promise<No
 
 function answerOf(status: Status, clock: Clock): NodeAnswer {
   const { state, now } = clock;
-  const serves = state === 'CLOCK_STATE_SYNCHRONISED' || state === 'CLOCK_STATE_HOLDOVER';
-  const mayBeHeld = !serves && state !== 'CLOCK_STATE_UNSYNCHRONISED' && state !== 'CLOCK_STATE_ACQUIRING';
-  const isHeld = (mayBeHeld && clock.toSynchronisationNs === '-1') || clock.referenceJumpNs !== '0';
+  const serves = state === 'synchronised' || state === 'holdover';
+  const mayBeHeld = !serves && state !== 'unsynchronised' && state !== 'acquiring';
+  const isHeld = (mayBeHeld && clock.toSynchronisationNs === -1n) || clock.referenceJumpNs !== 0n;
   return {
     leader: status.leader,
     term: Number(status.term),
     records: Number(status.logSize),
     isWell: status.impairments.length === 0,
     clock: serves ? 'serving' : isHeld ? 'held' : 'searching',
-    holdoverLeft: state === 'CLOCK_STATE_HOLDOVER' ? BigInt(clock.holdoverLeftNs) : null,
+    holdoverLeft: state === 'holdover' ? clock.holdoverLeftNs : null,
     epoch: Number(clock.epoch),
     samples: Number(clock.acceptedSamples),
-    time:
-      serves && now !== null ? { tai: taiNs(BigInt(now.bestTaiNs)), taiMinusUtc: now.taiMinusUtcS } : null,
+    time: serves && now !== null ? { tai: now.bestTaiNs, taiMinusUtc: now.taiMinusUtcS } : null,
     leapList: clock.leapStatus?.tableHash ?? '',
     hears: clock.clockPeers
-      .filter(({ silent, answered }) => !silent && answered !== '0')
+      .filter(({ silent, answered }) => !silent && answered !== 0n)
       .map(({ name }) => name),
   };
 }

@@ -11,12 +11,12 @@ import type { Connection } from '../cluster-client/connection.js';
 import type { EvidenceSource } from './evidence/source.js';
 import { clusterReportSource, scannedReportSource, type ReportSource } from './reports/log.js';
 import { nameOf, selectDevice } from '../cluster-client/device-lookup.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchDocument, fetchSalted } from '../cluster-client/documents.js';
 import { fetchExpiries } from '../operator/renewal/list.js';
 import { withinRate } from '../cluster-client/retry.js';
 import { findRecords, type Log } from '../cluster-client/log/log.js';
 import { openLog } from '../cluster-client/log/open-log.js';
+import type { Client } from '../cluster-client/messages.js';
 import { drillDaysIn } from '#state-machine/register/drills.js';
 import { fetchEntries, type EntryWithTexts } from '../operator/register/entries.js';
 import { historiesIn, withFilingDays } from '#reporting/compliance/core/entry-history.js';
@@ -63,7 +63,7 @@ export async function recordFinder(log: Log): Promise<FindRecords> {
   return (query) => findRecords(log, { ...query, end, newest: query.oldest !== true });
 }
 
-async function fetchFacts(connection: Connection, clients: readonly Client__Output[]): Promise<ClusterFacts> {
+async function fetchFacts(connection: Connection, clients: readonly Client[]): Promise<ClusterFacts> {
   const [status, { value: policy }, people, subscribers, entries] = await Promise.all([
     fetchCurrentStatus(connection),
     connection.call('GetPolicy', {}),
@@ -84,11 +84,11 @@ async function fetchFacts(connection: Connection, clients: readonly Client__Outp
       version: Number(policy.version),
       sourceName: policy.sourceName,
       sourceOid: policy.sourceOid,
-      taaStop: BigInt(policy.taaStopNs),
+      taaStop: policy.taaStopNs,
       signatures: permits?.signatures ?? 1,
       approvers: permits?.roles ?? [],
-      suspensionNotice: BigInt(policy.suspensionNoticeNs),
-      terminationNotice: BigInt(policy.terminationNoticeNs),
+      suspensionNotice: policy.suspensionNoticeNs,
+      terminationNotice: policy.terminationNoticeNs,
       reportDay: policy.reportDay,
       drillDays: drillDaysIn(policy.drillDays),
       ...(policy.anchors.length > 0 && { anchors: policy.anchors }),
@@ -99,8 +99,8 @@ async function fetchFacts(connection: Connection, clients: readonly Client__Outp
       id: client.device,
       retired: client.retired,
       subscriber: client.subscriber,
-      limit: BigInt(client.policy?.limitNs ?? 0),
-      lease: BigInt(client.policy?.leaseNs ?? 0),
+      limit: client.policy?.limitNs ?? 0n,
+      lease: client.policy?.leaseNs ?? 0n,
     })),
     subscribers: subscribers.value.subscribers.map(({ subscriber, details, settledBefore }) => ({
       id: subscriber,
@@ -117,7 +117,7 @@ async function fetchEvidence(connection: Connection, log: Log): Promise<ExportSo
   const leaves = new Map(documents.map(({ hash, leafIndex }) => [hexOf(hash), Number(leafIndex)]));
   return {
     ...log,
-    genesis: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
+    genesis: (await connection.call('GetGenesis', {})).value.genesis,
     checkpoint: (size) => withinRate(() => log.checkpoint(size)),
     inclusionProof: (leaf, size) => withinRate(() => log.inclusionProof(leaf, size)),
     document: async (hash) => {

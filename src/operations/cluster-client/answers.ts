@@ -2,23 +2,14 @@
 
 import { createHash } from 'node:crypto';
 import type { RpcError } from '#platform/wire/rpc-error.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { present } from '#platform/wire/fields.js';
+import type { AuditPolicyMessage } from '#platform/wire/messages.js';
 import type { Connection, ClusterAccess } from './connection.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { CliError, exitCodes } from './errors.js';
+import type { Client, Status } from './messages.js';
+import { protoNameOf } from './decode.js';
 import type { Issuer } from '#evidence/doubts/key-history.js';
-
-const prefixes = ['RAFT_ROLE_', 'CLOCK_STATE_', 'LEAP_STATE_', 'VERDICT_', 'TIMESCALE_'];
-
-/** `RAFT_ROLE_PRE_CANDIDATE` → `preCandidate`; an unspecified value is null. */
-export function enumLabel(name: string): string | null {
-  const prefix = prefixes.find((candidate) => name.startsWith(candidate));
-  if (prefix === undefined) return name;
-  const bare = name.slice(prefix.length);
-  if (bare === 'UNSPECIFIED') return null;
-  return bare.toLowerCase().replace(/_([a-z])/g, (_match, letter: string) => letter.toUpperCase());
-}
 
 /** The SHA-256 of a public key, as `openssl pkey -pubin -outform DER | sha256sum` prints it. */
 export const fingerprintOf = (spki: Uint8Array): string => createHash('sha256').update(spki).digest('hex');
@@ -29,7 +20,7 @@ export type NodeAnswer<T> = { readonly node: string } & (
 );
 
 /** The status of one node, for the replicated facts in it, such as the log's size, the members and the state machine's version. */
-export const fetchCurrentStatus = async (connection: Connection): Promise<GetStatusResponse__Output> =>
+export const fetchCurrentStatus = async (connection: Connection): Promise<Status> =>
   (await connection.call('GetStatus', {}, undefined, 'current')).value;
 
 /** Every node's status. @throws RpcError of the last node when none answers */
@@ -40,21 +31,42 @@ export async function fetchAllStatuses(connection: Connection): Promise<readonly
   return answers;
 }
 
-export type StatusAnswer = NodeAnswer<GetStatusResponse__Output>;
+export type StatusAnswer = NodeAnswer<Status>;
 
 /** The leader's view, or else that of the first node that answered. */
-export function bestView(answers: readonly StatusAnswer[]): GetStatusResponse__Output | undefined {
+export function bestView(answers: readonly StatusAnswer[]): Status | undefined {
   const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
   return views.find(isLeader) ?? views[0];
 }
 
-export const isLeader = ({ role }: GetStatusResponse__Output): boolean => enumLabel(role) === 'leader';
+export const isLeader = ({ role }: Status): boolean => role === 'leader';
+
+/** JSON shows the checks of a link by their names in proto/, such as `LINK_CHECK_OK`. */
+export const withProtoChecks = (link: Status['links'][number]) => ({
+  ...link,
+  connection: protoNameOf('LINK_CHECK_', link.connection),
+  largeMessages: protoNameOf('LINK_CHECK_', link.largeMessages),
+  clockDatagrams: protoNameOf('LINK_CHECK_', link.clockDatagrams),
+});
+
+/** The audit policy of the cluster or of a device, with the names that orders use. @throws MalformedMessage if it is missing */
+export function auditPolicyOf(listed: Client['policy']): AuditPolicyMessage {
+  const policy = present('policy', listed);
+  return {
+    limit: policy.limitNs,
+    interval: policy.intervalNs,
+    maxDelay: policy.maxDelayNs,
+    certificateLife: policy.certificateLifeNs,
+    lease: policy.leaseNs,
+    voidAfter: policy.voidAfterNs,
+  };
+}
 
 /** @param device a device id, or empty for all; resolve typed names with `lookUpDevice` first */
 export async function fetchClients(
   { connection }: ClusterAccess,
   device: string,
-): Promise<readonly Client__Output[]> {
+): Promise<readonly Client[]> {
   const { value } = await connection.call('ListClients', { device });
   return value.clients;
 }
@@ -79,14 +91,11 @@ export async function fetchGenesisMembers(connection: Connection): Promise<reado
   const { verifyGenesis } = await import('#evidence/genesis.js');
   const { nodeVerifier } = await import('#base/crypto.js');
   const { value } = await connection.call('GetGenesis', {});
-  return verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis.members;
+  return verifyGenesis(value.genesis, nodeVerifier).genesis.members;
 }
 
 /** Explains why the leader's answer is missing, and what to do; null if `view` is the leader's, or there is no leader. */
-export function explainMissingLeader(
-  view: GetStatusResponse__Output,
-  answers: readonly StatusAnswer[],
-): string | null {
+export function explainMissingLeader(view: Status, answers: readonly StatusAnswer[]): string | null {
   const { leader } = view;
   if (isLeader(view) || leader === '') return null;
   const answer = answers.find(({ node }) => node === leader);

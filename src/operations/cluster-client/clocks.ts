@@ -2,19 +2,18 @@
 
 import { beginningOf, monthAt } from '#base/time/month.js';
 import { NS_PER_S } from '#base/time/types.js';
-import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { LeapStatus__Output } from '#platform/wire/gen/taa/v1/LeapStatus.js';
 import type { ClusterAccess } from './connection.js';
 import type { NodeAnswer } from './answers.js';
 import { servesTime } from './survey.js';
+import type { Clock } from './messages.js';
 
-export type ClockAnswer = NodeAnswer<GetClockResponse__Output>;
+export type ClockAnswer = NodeAnswer<Clock>;
 
 export const askAll = ({ connection }: ClusterAccess): Promise<readonly ClockAnswer[]> =>
   connection.callAll('GetClock', {});
 
 /** What a node knows about leap seconds. */
-export type NodeLeap = LeapStatus__Output & { readonly node: string };
+export type NodeLeap = NonNullable<Clock['leapStatus']> & { readonly node: string };
 
 /** The leap status of the nodes that answer; a silent node must not prevent an order. */
 export async function fetchLeapStatus(connected: ClusterAccess): Promise<readonly NodeLeap[]> {
@@ -26,30 +25,30 @@ export async function fetchLeapStatus(connected: ClusterAccess): Promise<readonl
 }
 
 /** How far the served time may be from the true time, which `taaStop` limits; null while the clock does not know the time. */
-export function boundOf({ now }: Pick<GetClockResponse__Output, 'now'>): bigint | null {
-  if (now === null || now.bestTaiNs === '0') return null;
-  const best = BigInt(now.bestTaiNs);
-  const below = best - BigInt(now.earliestTaiNs);
-  const above = BigInt(now.latestTaiNs) - best;
+export function boundOf({ now }: Pick<Clock, 'now'>): bigint | null {
+  if (now === null || now.bestTaiNs === 0n) return null;
+  const best = now.bestTaiNs;
+  const below = best - now.earliestTaiNs;
+  const above = now.latestTaiNs - best;
   return below > above ? below : above;
 }
 
 /** Whether the clock serves no time, and will not return by itself. A node does not tell this to a subscriber. */
-export const waitsForPerson = (clock: GetClockResponse__Output): boolean =>
-  !servesTime(clock) && clock.toSynchronisationNs === '-1';
+export const waitsForPerson = (clock: Clock): boolean =>
+  !servesTime(clock) && clock.toSynchronisationNs === -1n;
 
 /** A clock uses no samples for 5 s on each side of a leap second, and then needs a moment for the next one. */
 const AFTER_LEAP_S = 7n;
 const LONGEST_LEAP_HOLDOVER = 15n * NS_PER_S;
 
 /** Whether a leap second, and no fault, explains that the clock lacks fresh samples. Only a clock that polls very often gets that far. */
-export function isInLeapHoldover(clock: GetClockResponse__Output): boolean {
+export function isInLeapHoldover(clock: Clock): boolean {
   const { state, now, leap, holdoverAgeNs, referenceJumpNs } = clock;
-  if (state !== 'CLOCK_STATE_HOLDOVER' || now === null || referenceJumpNs !== '0') return false;
-  if (BigInt(holdoverAgeNs) > LONGEST_LEAP_HOLDOVER) return false;
+  if (state !== 'holdover' || now === null || referenceJumpNs !== 0n) return false;
+  if (holdoverAgeNs > LONGEST_LEAP_HOLDOVER) return false;
   // A node does not say that a leap second has just passed, but leap seconds only end a month.
-  const posixS = BigInt(now.bestTaiNs) / NS_PER_S - BigInt(now.taiMinusUtcS);
-  return leap === 'LEAP_STATE_IN_PROGRESS' || posixS - beginningOf(monthAt(posixS)) < AFTER_LEAP_S;
+  const posixS = now.bestTaiNs / NS_PER_S - BigInt(now.taiMinusUtcS);
+  return leap === 'inProgress' || posixS - beginningOf(monthAt(posixS)) < AFTER_LEAP_S;
 }
 
 /** The error bounds of the clocks that answer and know the time. */

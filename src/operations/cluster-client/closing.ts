@@ -1,9 +1,9 @@
 /** Asks a running cluster whether it has closed. */
 
-import { taiNs, type TaiNs } from '#base/time/types.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { Closing } from '#evidence/doubts/closing.js';
-import type { ListInterruptionsResponse__Output } from '#platform/wire/gen/taa/v1/ListInterruptionsResponse.js';
 import type { Connection } from './connection.js';
+import type { Answer } from './messages.js';
 
 export interface ClosedCluster extends Closing {
   /** When the service had ended for everybody. No token of a later time is on record. */
@@ -15,13 +15,13 @@ export function closingOf({
   interruptions,
   closedTaiNs,
   successor,
-}: ListInterruptionsResponse__Output): ClosedCluster | null {
+}: Answer<'ListInterruptions'>): ClosedCluster | null {
   const ended = interruptions.find(({ scope, final, inForce }) => scope === 'all' && final && inForce);
-  if (closedTaiNs === '0' || ended === undefined) return null;
+  if (closedTaiNs === 0n || ended === undefined) return null;
   return {
-    at: taiNs(BigInt(closedTaiNs)),
-    endedAt: taiNs(BigInt(ended.fromTaiNs)),
-    ...(successor.length > 0 && { successor: new Uint8Array(successor) }),
+    at: closedTaiNs,
+    endedAt: ended.fromTaiNs,
+    ...(successor.length > 0 && { successor }),
   };
 }
 

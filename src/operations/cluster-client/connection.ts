@@ -16,16 +16,15 @@ import { failOver, isAboutCaller, isFinal } from './failover.js';
 import {
   isMutating,
   NodePool,
-  type Answer,
+  clientFor,
   type Call,
   type Endpoint,
-  type Method,
   type Node,
   type PoolOptions,
   type Reply,
-  type Request,
 } from './node-pool.js';
 import type { PossiblyOld } from './possibly-old.js';
+import type { Answer, Method, Request } from './messages.js';
 
 export type { Endpoint };
 export { mayHaveActed } from './failover.js';
@@ -52,6 +51,7 @@ export interface ConnectionOptions extends PoolOptions {
 
 export class Connection {
   readonly cluster: string;
+  /** For the wording of advice. A call is chosen by `offers`, or by `isPartial` of a log. */
   readonly isOfSubscriber: boolean;
   readonly isReadOnly: boolean;
   readonly #options: ConnectionOptions;
@@ -86,6 +86,11 @@ export class Connection {
   /** The first answer that no node could prove to be current. One such answer marks everything that is derived from this connection. */
   get possiblyOld(): PossiblyOld | null {
     return this.#possiblyOld;
+  }
+
+  /** Whether the services of the caller have this method. Staff and subscribers have different services. */
+  offers(method: Method): boolean {
+    return this.nodes.some((node) => clientFor(node, method) !== undefined);
   }
 
   /** Later calls present this certificate. */

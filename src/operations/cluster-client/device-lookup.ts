@@ -1,12 +1,12 @@
 /** Resolves what a person typed to a device. Commands accept an id, a name, or an unambiguous prefix of either; the nodes know only ids. */
 
 import { RpcError } from '#platform/wire/rpc-error.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { ClusterAccess } from './connection.js';
 import { usageError, notFoundError } from './errors.js';
+import type { Client } from './messages.js';
 import { normaliseName } from '#platform/files/device-list.js';
 
-type Named = Pick<Client__Output, 'device' | 'identity'>;
+type Named = Pick<Client, 'device' | 'identity'>;
 
 /**
  * The devices that match a text: by id, else by whole name or identity, else by prefix. Ids come first because scripts use them, and a
@@ -46,7 +46,7 @@ export function selectDevice<T extends Named>(devices: readonly T[], text: strin
 }
 
 /** @throws CliError unless exactly one device matches */
-export async function lookUpDevice({ connection }: ClusterAccess, text: string): Promise<Client__Output> {
+export async function lookUpDevice({ connection }: ClusterAccess, text: string): Promise<Client> {
   try {
     const { value } = await connection.call('ListClients', { device: normaliseName(text) });
     const [found] = value.clients;

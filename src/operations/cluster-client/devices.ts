@@ -2,16 +2,15 @@
 
 import { asEvidenceGap, type DeviceCondition } from '#state-machine/audits/conditions.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
-import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import type { Connection } from './connection.js';
 import { conditionOf } from '#state-machine/audits/device-condition.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Device } from './device-summary.js';
 import { SURVEY_TIMEOUT_MS, type Survey } from './survey.js';
 import { conditionFactsIn } from './device-condition.js';
 import { nameOf } from './device-lookup.js';
+import type { Client } from './messages.js';
 
 type Present = Pick<Survey, 'now' | 'isTimeKnown' | 'isCurrent' | 'isImpaired'>;
 
@@ -28,7 +27,7 @@ function stateOf(condition: DeviceCondition, present: Present, isConnected: bool
 }
 
 /** @param isConnected whether it has a session with any node; `client` knows only of the node that listed it */
-export function deviceOf(client: Client__Output, present: Present, isConnected = client.connected): Device {
+export function deviceOf(client: Client, present: Present, isConnected = client.connected): Device {
   const { now, isTimeKnown } = present;
   const facts = conditionFactsIn(client);
   const byLog = stateOf(conditionOf(facts, now, present.isCurrent), present, isConnected);
@@ -38,7 +37,7 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
   const ageOf = (instant: bigint): number | null => (isTimeKnown ? seconds(now - instant) : null);
   const audited = facts.lastAuditAt;
   const sequence = Number(client.certifiedSequence);
-  const at = taiNs(BigInt(client.certifiedTaiNs));
+  const at = client.certifiedTaiNs;
   const lastLease = facts.certified?.lease ?? 0n;
   const found = { low: Number(client.lastLowNs), high: Number(client.lastHighNs) };
   return {
@@ -52,12 +51,12 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
     retired: client.retired,
     retirementProposed: client.retirementProposed,
     waitingCommands: client.waitingCommands,
-    lastLeaseS: client.policy?.leaseNs !== '0' && lastLease > 0n ? seconds(lastLease) : null,
+    lastLeaseS: client.policy?.leaseNs !== 0n && lastLease > 0n ? seconds(lastLease) : null,
     evidenceGap: client.retired ? null : asEvidenceGap(client.evidenceGap),
     byToken: client.tokenAudit != null,
     auditAgeS: audited === null ? null : ageOf(audited),
     certificate: sequence === 0 ? null : { sequence, at: formatUtc(at, builtinLeapTable), ageS: ageOf(at) },
-    leaseLeftS: byLog === 'certified' ? seconds(BigInt(client.leaseEndTaiNs) - now) : null,
+    leaseLeftS: byLog === 'certified' ? seconds(client.leaseEndTaiNs - now) : null,
     recordedTokens: client.tokenRate > 0 ? Number(client.recordedTokens) : null,
     // A real measurement never has zero width, so [0, 0] means that there is none.
     found: found.low === 0 && found.high === 0 ? null : found,
@@ -72,7 +71,7 @@ export async function listClients(
   connection: Connection,
   { bestNode }: Survey,
   device = '',
-): Promise<readonly Client__Output[]> {
+): Promise<readonly Client[]> {
   // A call that was in flight during the survey may have changed the preferred node since.
   connection.preferNode(bestNode);
   return (await connection.call('ListClients', { device })).value.clients;
@@ -81,7 +80,7 @@ export async function listClients(
 /** The states of these devices. Each node knows only its own sessions, so all are asked before a device is called silent. */
 export async function devicesOf(
   connection: Connection,
-  clients: readonly Client__Output[],
+  clients: readonly Client[],
   present: Present,
 ): Promise<readonly Device[]> {
   const devices = clients.map((client) => deviceOf(client, present));
@@ -96,7 +95,7 @@ export async function devicesOf(
 }
 
 /** @throws RpcError NOT_FOUND */
-export async function clientOf(connection: Connection, device: string): Promise<Client__Output> {
+export async function clientOf(connection: Connection, device: string): Promise<Client> {
   const { value } = await connection.call('ListClients', { device });
   // A node returns all devices for an empty id.
   const client = value.clients.find((each) => each.device === device);

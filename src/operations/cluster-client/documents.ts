@@ -71,12 +71,11 @@ export async function fetchSalted(connection: Connection, hash: Uint8Array): Pro
   const parts: Uint8Array[] = [];
   for (let at = 0; ;) {
     const { salt, size, data } = (await connection.call('GetDocument', { hash, at }, CALL_TIMEOUT_MS)).value;
-    parts.push(new Uint8Array(data));
+    parts.push(data);
     at += data.length;
     if (at < Number(size) && data.length > 0) continue;
     const bytes = concat(parts);
-    if (hexOf(saltedHash(new Uint8Array(salt), bytes)) === hexOf(hash))
-      return { salt: new Uint8Array(salt), bytes };
+    if (hexOf(saltedHash(salt, bytes)) === hexOf(hash)) return { salt, bytes };
     throw new RpcError('NOT_FOUND', 'the copy on this node does not match its hash; ask another node');
   }
 }

@@ -1,8 +1,9 @@
 /** Fetches doubts from a running cluster. Staff and a subscriber's users make the same calls. */
 
-import type { Doubt } from '#evidence/doubts/doubt.js';
-import { doubtOf } from '#platform/wire/doubts.js';
+import { fromStored, storedCauses, type Doubt, type DoubtPeriod } from '#evidence/doubts/doubt.js';
 import type { Connection } from './connection.js';
+import type { Answer } from './messages.js';
+import { MalformedMessage } from '#platform/wire/malformed.js';
 
 /** The node first has a root recorded and published, which takes a round of consensus and one of cosigning. */
 const FILE_DEADLINE_MS = 20_000;
@@ -27,7 +28,7 @@ export const NOT_KEPT: FetchedDoubts = {
 /** The doubts file of a device, dated about now for staff, and up to a minute ago for subscribers. It is not verified here: give it to `verifyDoubts`. @throws RpcError */
 export async function fetchDoubtsFile(connection: Connection, device: string): Promise<FetchedDoubts> {
   const { value } = await connection.call('GetDoubts', { device }, FILE_DEADLINE_MS);
-  const file = new Uint8Array(value.file);
+  const file = value.file;
   return file.length === 0 ? NOT_KEPT : { ok: true, file };
 }
 
@@ -58,4 +59,40 @@ export async function listDoubts(connection: Connection): Promise<DoubtsOfNode |
     awaitsReview,
     lacksClockHistory,
   };
+}
+
+type ListedDoubt = Answer<'ListDoubts'>['doubts'][number];
+
+function periodOf(period: ListedDoubt['period']): DoubtPeriod {
+  if (period === null) throw new MalformedMessage('period', 'a doubt has one');
+  return { since: period.sinceTaiNs || null, until: period.untilTaiNs };
+}
+
+/** @throws MalformedMessage, also for a cause that only a newer program knows: leaving it out would hide a doubt */
+function doubtOf({ amendment, measured, ...message }: ListedDoubt): Doubt {
+  const cause = storedCauses.find((known) => known === message.cause);
+  if (cause === undefined) throw new MalformedMessage('cause', 'it is not known; use a newer program');
+  return fromStored({
+    id: Number(message.id),
+    cause,
+    devices: message.devices,
+    node: message.node === '' ? null : message.node,
+    key: message.keySha256.length === 0 ? null : message.keySha256,
+    ...periodOf(message.period),
+    reported: message.reportedTaiNs,
+    amendment: amendment && {
+      kind: amendment.withdrawn ? 'withdrawn' : 'corrected',
+      time: amendment.timeTaiNs,
+      leaf: Number(amendment.leafIndex),
+      original: periodOf(amendment.original),
+    },
+    ...(measured && {
+      measured: {
+        low: measured.lowNs,
+        high: measured.highNs,
+        firstFailure: measured.firstFailureTaiNs,
+        lastFailure: measured.lastFailureTaiNs,
+      },
+    }),
+  });
 }

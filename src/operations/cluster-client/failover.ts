@@ -8,15 +8,8 @@ import { isOld } from '#platform/wire/consistency.js';
 import { indexProgressIn } from '#platform/wire/missing-history.js';
 import { RpcError, transportTextOf } from '#platform/wire/rpc-error.js';
 import { NoConnection } from '#platform/wire/unary-call.js';
-import {
-  isMutating,
-  isSlowLookUp,
-  type Call,
-  type Failure,
-  type Method,
-  type NodePool,
-  type Reply,
-} from './node-pool.js';
+import { isMutating, isSlowLookUp, type Call, type Failure, type NodePool, type Reply } from './node-pool.js';
+import type { Method } from './messages.js';
 
 /** A node gives up on an order after five seconds, which one slow election can take. Sent again, a signed order still acts only once. */
 const SUBMIT_ROUNDS = 4;

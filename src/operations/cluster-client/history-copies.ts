@@ -1,8 +1,6 @@
 /** Which members hold the whole history, according to the answers of the nodes. */
 
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
-
-type Status = Pick<GetStatusResponse__Output, 'node' | 'nodes' | 'impairments'>;
+import type { Status } from './messages.js';
 
 /** Whether the node that gave this status may lack records. */
 export const lacksHistory = ({ node, nodes, impairments }: Status): boolean =>

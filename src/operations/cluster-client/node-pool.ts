@@ -14,7 +14,6 @@ import {
 import { channelOptions, clientCredentials, type TlsMaterial } from '#platform/pki/tls.js';
 import { openClient, type Clients } from '#platform/wire/clients.js';
 import { freshnessIn, metadataOf, type Consistency, type Freshness } from '#platform/wire/consistency.js';
-import type { Named, Services } from '#platform/wire/descriptor.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   isLookingUp,
@@ -23,6 +22,8 @@ import {
   unaryCall,
   wouldWaitForConnection,
 } from '#platform/wire/unary-call.js';
+import { decode } from './decode.js';
+import type { Answer, Method, Request } from './messages.js';
 
 /** The system's resolver repeats a lost query after 5 s. So this time lets a look-up lose two queries. */
 const LOOK_UP_MS = 12_000;
@@ -47,16 +48,6 @@ export interface PoolOptions {
   readonly vainWaits?: VainWaits;
 }
 
-type Methods = Named<Services['taa.v1.AdminService']> &
-  Omit<Named<Services['taa.v1.LogService']>, 'Tail'> &
-  Named<Services['taa.v1.ReportService']> &
-  Pick<Services['taa.v1.SubscriberService'], 'ListConcerns'>;
-
-/** The name of a unary RPC method. */
-export type Method = keyof Methods;
-export type Request<M extends Method> = Parameters<Methods[M]['requestSerialize']>[0];
-export type Answer<M extends Method> = ReturnType<Methods[M]['responseDeserialize']>;
-
 const mutatingMethods: readonly Method[] = [
   'SubmitCommand',
   'PutDocument',
@@ -71,7 +62,7 @@ export const isMutating = (method: Method): boolean => mutatingMethods.includes(
 type Unary<M extends Method> = (
   request: Request<M>,
   metadata: Metadata,
-  callback: (error: ServiceError | null, value?: Answer<M>) => void,
+  callback: (error: ServiceError | null, value?: object) => void,
 ) => ClientUnaryCall;
 
 type ClientWith<M extends Method> = Client & Record<M, Unary<M>>;
@@ -267,13 +258,13 @@ export class NodePool {
     signal?.addEventListener('abort', cancel);
     try {
       if (signal?.aborted === true) throw new RpcError('CANCELLED');
-      const value = await unaryCall<Answer<M>>(client, deadlineMs, (answered) => {
+      const value = await unaryCall<object>(client, deadlineMs, (answered) => {
         call = client[method](request, metadataOf(consistency), answered);
         return call.once('metadata', (metadata: Metadata) => (freshness = freshnessIn(metadata)));
       });
       // Without the header, the outdated answer of a node that is cut off would pass for current. A change has taken place all the same.
       if (freshness === null && !isMutating(method)) throw nodeTooOld(endpoint);
-      return { node, freshness, value };
+      return { node, freshness, value: decode(`${method}Response`, value) as Answer<M> };
     } catch (caught) {
       const error = RpcError.from(caught);
       const isWrongListener = own !== null && error.reason === 'METHOD_UNKNOWN';
@@ -290,7 +281,10 @@ export class NodePool {
 }
 
 /** Each service has a client with a connection of its own. Undefined if the caller's role has no service with this method. */
-const clientFor = <M extends Method>({ admin, log, own }: Node, method: M): ClientWith<M> | undefined =>
+export const clientFor = <M extends Method>(
+  { admin, log, own }: Node,
+  method: M,
+): ClientWith<M> | undefined =>
   (own ?? [admin, log]).find((client) => method in client) as ClientWith<M> | undefined;
 
 export const isSlowLookUp = (error: RpcError): boolean =>

@@ -4,18 +4,15 @@ import { recordAs } from '#state-machine/records/index.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { disprovesAccuracy } from '#evidence/moment/accuracy.js';
 import { readStamp } from '#evidence/token/response.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { Connection } from './connection.js';
+import type { Client } from './messages.js';
 
 /** Newer audits may have been measured since the node listed the TSA. */
 const RECORDS = 4;
 
 /** @returns the stated accuracy in ns, if that audit disproves it; otherwise null @throws RpcError */
-export async function fetchDisprovedAccuracy(
-  connection: Connection,
-  client: Client__Output,
-): Promise<bigint | null> {
-  const found = { low: BigInt(client.lastLowNs), high: BigInt(client.lastHighNs) };
+export async function fetchDisprovedAccuracy(connection: Connection, client: Client): Promise<bigint | null> {
+  const found = { low: client.lastLowNs, high: client.lastHighNs };
   // Most audits allow for no error at all, which saves the call.
   if (client.tokenAudit?.lastReason !== '' || !disprovesAccuracy(0n, found)) return null;
   const { value } = await connection.call('FindEntries', {
@@ -25,7 +22,7 @@ export async function fetchDisprovedAccuracy(
     count: RECORDS,
   });
   const audit = value.entries
-    .map(({ leaf }) => recordAs('measurement', recordOf(new Uint8Array(leaf))))
+    .map(({ leaf }) => recordAs('measurement', recordOf(leaf)))
     .find((record) => record?.sequence === Number(client.lastSequence));
   const token = audit?.tokenAudit?.tokens?.[0];
   const accuracy = (token && readStamp(token))?.accuracy ?? 0n;

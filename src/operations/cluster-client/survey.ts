@@ -2,15 +2,11 @@
 
 import { max } from '#base/time/arithmetic.js';
 import type { Connection } from './connection.js';
-import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { Clock, Status } from './messages.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** An unresponsive node delays every page by this long. */
 export const SURVEY_TIMEOUT_MS = 3_000;
-
-export type Status = GetStatusResponse__Output;
-export type Clock = GetClockResponse__Output;
 
 export interface SurveyedNode {
   readonly node: string;
@@ -35,8 +31,7 @@ export interface Survey {
   readonly isTimeKnown: boolean;
 }
 
-export const servesTime = ({ state }: Clock): boolean =>
-  state === 'CLOCK_STATE_SYNCHRONISED' || state === 'CLOCK_STATE_HOLDOVER';
+export const servesTime = ({ state }: Clock): boolean => state === 'synchronised' || state === 'holdover';
 
 /** @throws RpcError if no node answers */
 export async function survey(connection: Connection): Promise<Survey> {
@@ -63,7 +58,7 @@ export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey
   const views = seen.toSorted((a, b) => Number(b.status.logSize) - Number(a.status.logSize));
   const newestTerm = Math.max(...views.map(({ status }) => Number(status.term)));
   const leads = ({ status }: SurveyedNode): boolean =>
-    status.role === 'RAFT_ROLE_LEADER' && Number(status.term) === newestTerm;
+    status.role === 'leader' && Number(status.term) === newestTerm;
   const newest = views.find(leads) ?? views[0];
   if (newest === undefined)
     throw (silent.find(({ error }) => !error.retryable) ?? silent[0])?.error ?? new RpcError('UNREACHABLE');
@@ -72,8 +67,8 @@ export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey
   const isCurrent =
     best.leader !== '' || 2 * seen.length > Math.max(best.nodes.length, seen.length + silent.length);
   // The nodes' clocks are used too, because cluster time stands still without a majority while leases still expire.
-  const times = seen.flatMap(({ clock }) => (servesTime(clock) ? [BigInt(clock.now?.bestTaiNs ?? 0)] : []));
-  const now = times.reduce(max, BigInt(best.clusterTimeTaiNs));
+  const times = seen.flatMap(({ clock }) => (servesTime(clock) ? [clock.now?.bestTaiNs ?? 0n] : []));
+  const now = times.reduce(max, best.clusterTimeTaiNs);
   const auditing = auditingNodes({ seen, best });
   const isImpaired = auditing.length > 0 && auditing.every(({ status }) => status.impairments.length > 0);
   return { seen, silent, best, bestNode, isCurrent, isImpaired, now, isTimeKnown: times.length > 0 };

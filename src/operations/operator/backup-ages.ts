@@ -1,8 +1,8 @@
 /** The ages of the nodes' backups, as people read them. */
 
 import type { Language } from '#base/language.js';
-import type { BackupStatus__Output } from '#platform/wire/gen/taa/v1/BackupStatus.js';
 import type { StatusAnswer } from '../cluster-client/answers.js';
+import type { Status } from '../cluster-client/messages.js';
 
 const texts = {
   en: {
@@ -34,7 +34,10 @@ function formatAge(seconds: number, language: Language): string {
 }
 
 /** Null if the node has never tried such a backup. */
-function describeBackup({ ageSeconds, failed }: BackupStatus__Output, language: Language): string | null {
+function describeBackup(
+  { ageSeconds, failed }: Status['backups'][number],
+  language: Language,
+): string | null {
   const say = texts[language];
   const age = Number(ageSeconds) < 0 ? null : formatAge(Number(ageSeconds), language);
   return failed ? (age ?? say.none) + say.failed : age;

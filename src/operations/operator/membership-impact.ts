@@ -63,11 +63,7 @@ async function fetchMembership(connection: Connection): Promise<Membership | nul
   try {
     const { value } = await connection.call('GetGenesis', {});
     const { members, note } = await openLog(connection).checkpoint();
-    const followed = membersOf(
-      verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis,
-      members,
-      note,
-    );
+    const followed = membersOf(verifyGenesis(value.genesis, nodeVerifier).genesis, members, note);
     return followed.ok ? followed.membership : null;
   } catch (error) {
     if (error instanceof RpcError) return null;

@@ -1,13 +1,13 @@
 /** A plain clock is a client that is no TSA, such as a server that must prove its clock: a device with no lease and no unit. */
 
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { Client } from '../cluster-client/messages.js';
 
 export const isPlainClock = ({
   policy,
   units,
   tokenAudit,
-}: Pick<Client__Output, 'policy' | 'units' | 'tokenAudit'>): boolean =>
-  tokenAudit == null && policy?.leaseNs === '0' && units.length === 0;
+}: Pick<Client, 'policy' | 'units' | 'tokenAudit'>): boolean =>
+  tokenAudit == null && policy?.leaseNs === 0n && units.length === 0;
 
 /** The command that makes a plain clock of a device without units. */
 export const plainClockCommand = (name: string): string => `taactl client set-policy ${name} --lease 0s`;

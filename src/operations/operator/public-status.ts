@@ -2,25 +2,25 @@
 
 import type { PublicStatus, ServiceState, SiteState } from '#verifier/pages/status.js';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
-import { NS_PER_S, taiNs } from '#base/time/types.js';
-import type { GetStatusResponse__Output as View } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
-import type { Interruption__Output as Interruption } from '#platform/wire/gen/taa/v1/Interruption.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';
+import type { Answer, Status } from '../cluster-client/messages.js';
+
+type Interruption = Answer<'ListInterruptions'>['interruptions'][number];
 
 export interface CollectedStatus {
   /** The members in force. */
   readonly members: readonly { readonly node: string; readonly site: string; readonly kind: string }[];
   /** The status of each node that answered. */
-  readonly views: readonly Pick<View, 'node' | 'impairments'>[];
+  readonly views: readonly Pick<Status, 'node' | 'impairments'>[];
   readonly interruptions: readonly Interruption[];
 }
 
 /** A site has the state of its best node. */
 const bestFirst: readonly SiteState[] = ['measuring', 'supporting', 'interrupted', 'impaired', 'silent'];
 
-const secondsOf = (tai: string): number =>
-  Number(posixNsFromTai(taiNs(BigInt(tai)), builtinLeapTable) / NS_PER_S);
+const secondsOf = (tai: TaiNs): number => Number(posixNsFromTai(tai, builtinLeapTable) / NS_PER_S);
 
 export function publicStatusOf(
   collected: CollectedStatus,
@@ -53,7 +53,7 @@ export function publicStatusOf(
     interruptions: general.map(({ scope, name, fromTaiNs, untilTaiNs, final }) => ({
       site: scope === 'site' ? name : null,
       from: secondsOf(fromTaiNs),
-      until: untilTaiNs === '0' ? null : secondsOf(untilTaiNs),
+      until: untilTaiNs === 0n ? null : secondsOf(untilTaiNs),
       final,
     })),
   };
@@ -73,7 +73,7 @@ function serviceOf(sites: readonly SiteState[], begun: readonly Interruption[]):
  */
 export async function collectStatus(
   connection: Connection,
-): Promise<Omit<CollectedStatus, 'views'> & { readonly views: readonly View[] }> {
+): Promise<Omit<CollectedStatus, 'views'> & { readonly views: readonly Status[] }> {
   const answers = await connection.callAll('GetStatus', {});
   const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
   const [newest] = views.toSorted((a, b) => Number(b.logSize) - Number(a.logSize));

@@ -7,7 +7,6 @@ import { hexOf } from '#base/bytes.js';
 import { hasFeature } from '#evidence/features.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { decodeUnits } from '#evidence/moment/units.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { fetchClients, fetchCurrentStatus } from '../cluster-client/answers.js';
@@ -15,6 +14,7 @@ import type { ClusterAccess } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';
 import { findRecords, type Log } from '../cluster-client/log/log.js';
 import { openLog } from '../cluster-client/log/open-log.js';
+import type { Client } from '../cluster-client/messages.js';
 import { isPlainClock } from './plain-clock.js';
 import { canRecord, hasEverRecorded, isRecordingKey, unitKeysOf } from './recording-units.js';
 
@@ -26,7 +26,7 @@ export interface UnitHolder {
   readonly name: string;
   readonly subscriber: string;
   /** Undefined if the TSA is not registered yet. */
-  readonly client: Client__Output | undefined;
+  readonly client: Client | undefined;
 }
 
 /** Keys by their SHA-256. A key in neither list records already. */

@@ -7,12 +7,12 @@ import type { ClusterAccess, Connection } from '../cluster-client/connection.js'
 import { usageError } from '../cluster-client/errors.js';
 import { findRecords } from '../cluster-client/log/log.js';
 import { openLog } from '../cluster-client/log/open-log.js';
+import type { Client } from '../cluster-client/messages.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { introducesFeature } from '#evidence/features.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { withoutIssuers, type Units } from '#evidence/moment/units.js';
 import { readUnitCertificate } from '#evidence/time-stamp-token.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { fetchUnits } from './units.js';
 
@@ -22,17 +22,17 @@ type Warn = (text: string) => void;
 export const unitKeysOf = (units: Units): readonly Uint8Array[] =>
   withoutIssuers(units.flatMap((der) => readUnitCertificate(der) ?? [])).map(({ spki }) => sha256(spki));
 
-export const isRecordingKey = ({ recordingKeys }: Client__Output, key: Uint8Array): boolean =>
+export const isRecordingKey = ({ recordingKeys }: Client, key: Uint8Array): boolean =>
   recordingKeys.some((one) => equalBytes(one, key));
 
 /** The quota stays when the last recording unit is removed, as after a theft. */
-export const hasEverRecorded = ({ tokenRate }: Client__Output): boolean => tokenRate > 0;
+export const hasEverRecorded = ({ tokenRate }: Client): boolean => tokenRate > 0;
 
 /** By what the device stated in its last audit. A gate begins to record by itself. */
-export const canRecord = ({ records, checks, tokenAudit }: Client__Output): boolean =>
+export const canRecord = ({ records, checks, tokenAudit }: Client): boolean =>
   tokenAudit == null && (records || checks === 'token');
 
-export function recordingWarning(name: string, client: Client__Output): string {
+export function recordingWarning(name: string, client: Client): string {
   const rule = `tokens of this key get a Yes only if they are on record, and that cannot be undone. While ${name} has the unit, it gets no lease unless it records its tokens`;
   return canRecord(client)
     ? rule

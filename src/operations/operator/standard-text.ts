@@ -1,7 +1,9 @@
 /** A node's frequency standard in words, for `taactl clock` and `taactl doctor`. */
 
 import { formatRoughly } from '#base/time/duration-text.js';
-import type { FrequencyStandard__Output } from '#platform/wire/gen/taa/v1/FrequencyStandard.js';
+import type { Clock } from '../cluster-client/messages.js';
+
+type FrequencyStandard = NonNullable<Clock['standard']>;
 
 const states: Readonly<Record<string, string>> = {
   ready: 'is ready',
@@ -25,7 +27,7 @@ const japaneseStates: Readonly<Record<string, string>> = {
 };
 
 /** Only the state. `taactl clock` shows the identity and the rate. */
-export const describeStandardInJapanese = ({ name, state }: FrequencyStandard__Output): string =>
+export const describeStandardInJapanese = ({ name, state }: FrequencyStandard): string =>
   `周波数標準器 ${name} は、${japaneseStates[state] ?? state}`;
 
 export function describeStandard({
@@ -37,14 +39,14 @@ export function describeStandard({
   stratum,
   refid,
   identityDeclared,
-}: FrequencyStandard__Output): string {
+}: FrequencyStandard): string {
   const identity =
     refid === '' ? '' : ` (stratum ${stratum}, refid ${refid}${identityDeclared ? '' : ', not declared'})`;
   const said = `the frequency standard ${name}${identity} ${states[state] ?? state}`;
-  if (assumedPpb === '0') return said;
+  if (assumedPpb === 0n) return said;
   const rate =
     assumedPpb === declaredPpb
       ? `the declared ${declaredPpb} ppb`
       : `${assumedPpb} ppb (${declaredPpb} declared)`;
-  return `${said}; ${formatRoughly(BigInt(observedNs))} of observation prove ${rate}`;
+  return `${said}; ${formatRoughly(observedNs)} of observation prove ${rate}`;
 }

@@ -14,11 +14,10 @@ const ANY_TIME: StandingTimes = { has: () => true };
 /** Never fails for an error of the nodes, because the records themselves must be shown all the same. */
 export async function fetchStandingTimes(connection: Connection): Promise<StandingTimes> {
   try {
-    return new Set((await connection.call('ListStandingTimes', {})).value.timesTaiNs.map(BigInt));
+    return new Set((await connection.call('ListStandingTimes', {})).value.timesTaiNs);
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
-    // A release that lacks the method is sound, and its times are shown as that release shows them.
-    return error.reason === 'METHOD_UNKNOWN' ? NO_STANDING_TIMES : ANY_TIME;
+    return ANY_TIME;
   }
 }
 

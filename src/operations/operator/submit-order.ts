@@ -7,11 +7,12 @@ import { saltedHash } from '#base/salted-hash.js';
 import type { Person } from '../cluster-client/credentials.js';
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { taiFromDate } from '#base/time/leap-table.js';
+import { max } from '#base/time/arithmetic.js';
 import { ORDER_VALID_FOR } from '#evidence/moment/standing-time.js';
 import { orderToBeSigned } from '#evidence/orders.js';
-import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayHaveActed, type Connection } from '../cluster-client/connection.js';
+import type { WaitingOrder } from '../cluster-client/messages.js';
 
 /** An order that is not committed within this time has no effect. Verifiers rely on the figure to tell whether cluster time was running. */
 const VALID_FOR = ORDER_VALID_FOR;
@@ -41,7 +42,7 @@ export interface CommittedOrder {
   /** The node that answered. */
   readonly node: string;
   /** The order that still needs signatures: this one, or the one that it approves. Null if it took effect. */
-  readonly waiting: WaitingOrder__Output | null;
+  readonly waiting: WaitingOrder | null;
 }
 
 export function detailsOf(bytes: Uint8Array): Details {
@@ -66,14 +67,11 @@ export function expiryOf(now: bigint, cluster: bigint): TaiNs {
  * order based on it would be expired on the other nodes, so the newest time of all nodes is used.
  */
 async function clusterTime(connection: Connection, now: bigint): Promise<bigint> {
-  const timeIn = ({ clusterTimeTaiNs }: { readonly clusterTimeTaiNs: string }) => BigInt(clusterTimeTaiNs);
-  const reported = timeIn((await connection.call('GetStatus', {})).value);
+  const reported = (await connection.call('GetStatus', {})).value.clusterTimeTaiNs;
   if (now + VALID_FOR <= reported + MAX_VALIDITY) return reported;
   const answers = await connection.callAll('GetStatus', {});
-  return answers.reduce(
-    (newest, answer) => ('value' in answer && timeIn(answer.value) > newest ? timeIn(answer.value) : newest),
-    reported,
-  );
+  const times = answers.filter((answer) => 'value' in answer).map(({ value }) => value.clusterTimeTaiNs);
+  return times.reduce(max, reported);
 }
 
 /** An order with all that its signature covers. */

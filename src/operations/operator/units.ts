@@ -36,7 +36,7 @@ export function describeUnit(der: Uint8Array): {
 export async function fetchUnits({ connection }: ClusterAccess, hash: Uint8Array): Promise<Units> {
   if (hash.length === 0) return [];
   const { value } = await connection.call('GetBody', { hash });
-  return decodeUnits(new Uint8Array(value.body)) ?? [];
+  return decodeUnits(value.body) ?? [];
 }
 
 export interface UnitFile {
@@ -138,7 +138,7 @@ export async function prepareUnitsChange(
   if (units.length > MAX_UNITS)
     throw usageError(`${device} would have ${units.length} time-stamping units, and ${MAX_UNITS} are kept`);
   const details = units.length === 0 ? null : detailsOf(encodeUnits(units));
-  const replaces = client.units.length === 0 ? null : new Uint8Array(client.units);
+  const replaces = client.units.length === 0 ? null : client.units;
   return {
     order: { command: 'registerUnits', device: client.device, replaces, details: details?.hash ?? null },
     details,

@@ -8,6 +8,7 @@ import { requireVersion } from '../cluster-client/answers.js';
 import type { ClusterAccess, Connection } from '../cluster-client/connection.js';
 import { listDoubts } from '../cluster-client/doubts.js';
 import { withinRate } from '../cluster-client/retry.js';
+import type { WaitingOrder } from '../cluster-client/messages.js';
 import { checkOrder, requireAccepted } from '../operator/orders/acceptance.js';
 import { fetchProposal, fetchRecord } from '../operator/orders/proposal.js';
 import { signAndSubmit } from '../operator/submit-order.js';
@@ -16,7 +17,6 @@ import { commonOf } from '#state-machine/records/index.js';
 import { MAX_WAITING, MAX_WAITING_EACH } from '#state-machine/state.js';
 import { isOpenEnded, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
 import { periodToConfirm, withoutProposed } from '#evidence/doubts/proposals.js';
-import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 
 /** Places for waiting orders that a batch leaves free, so that a release or a new key can still be ordered. */
 const RESERVED_PLACES = 4;
@@ -143,7 +143,7 @@ interface WaitingWithdrawal {
 /** By the number of the doubt, which is read from the signed statement, so that no node can get another order approved. */
 async function fetchWithdrawals(
   connection: Connection,
-  orders: readonly WaitingOrder__Output[],
+  orders: readonly WaitingOrder[],
 ): Promise<ReadonlyMap<number, WaitingWithdrawal>> {
   const withdrawals = new Map<number, WaitingWithdrawal>();
   for (const { leafIndex, approvers } of orders.filter(({ command }) => command === 'withdrawDoubt')) {

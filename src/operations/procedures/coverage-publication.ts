@@ -23,7 +23,6 @@ import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { dayOf, dueAt, formatDay } from '#evidence/coverage/statement.js';
 import type { Genesis } from '#evidence/genesis.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { listFilesOf, publishLists, type PublishedLists } from './list-publication.js';
 import {
   attempt,
@@ -44,6 +43,7 @@ import {
 import { removeWithdrawnFiles, type ConsentSource, type Withdrawals } from './withdrawn-files.js';
 import type { PossiblyOld } from '../cluster-client/possibly-old.js';
 import { openLog } from '../cluster-client/log/open-log.js';
+import type { Client } from '../cluster-client/messages.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayReplaceEvidence } from '#evidence/doubts/replacement.js';
 import { explainRefusal } from '#evidence/messages/render.js';
@@ -117,7 +117,7 @@ export async function coverageSourceOf(
 export async function publishDevice(
   { connection, log, genesis, genesisFile, closed, choices, assemble }: CoverageSource,
   directory: string,
-  client: Client__Output,
+  client: Client,
   writesLists: boolean,
 ): Promise<PublishedCoverage> {
   const { device } = client;

@@ -221,7 +221,7 @@ export async function prepareEntering(
   await requireVersion(connection, { command: 'enterDoubts', doubts: [], logSize: null });
   const { found, size } = await fetchDoubtsInLog(connection, onScan);
   const { missingClockHistory } = await import('./clock-history.js');
-  const file = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
+  const file = (await connection.call('GetGenesis', {})).value.genesis;
   const { genesis } = verifyGenesis(file, nodeVerifier);
   return orderToEnter(found, size, await missingClockHistory(openLog(connection), found, genesis));
 }

@@ -40,7 +40,7 @@ export async function fetchEarlierWrongTimes(
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
   const idsOf = (byToken: boolean) =>
     clients.filter(({ tokenAudit }) => (tokenAudit !== null) === byToken).map(({ device }) => device);
-  const file = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
+  const file = (await connection.call('GetGenesis', {})).value.genesis;
   const { doubts = [], proposed = [] } = (await listDoubts(connection)) ?? {};
   return earlierWrongTimes(
     openLog(connection),

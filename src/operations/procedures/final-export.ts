@@ -17,7 +17,6 @@ import { type BundleTrust, trustOfGenesis } from '#evidence/certificate/bundle.j
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
 import type { Genesis } from '#evidence/genesis.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { coverageSourceOf, publishDevice, type CoverageSite } from './coverage-publication.js';
 import { exportGapProofs, type ExportedGapProofs } from './gap-proof-export.js';
 import { HourlyLists } from './list-publication.js';
@@ -25,6 +24,7 @@ import { notContinued } from './published-files.js';
 import { exportServiceFolders, type ServiceFolder } from './service-folders.js';
 import { readFileIfPresent } from '#node/store/backup/files.js';
 import { requireCurrent } from '../cluster-client/possibly-old.js';
+import type { Client } from '../cluster-client/messages.js';
 import { mayReplaceDoubts } from '#evidence/doubts/replacement.js';
 
 export interface FinalEvidence {
@@ -67,7 +67,7 @@ export async function exportFinalEvidence(
     );
   const trust = trustOfGenesis(site.genesis);
   const exported: Omit<FinalEvidence, 'serviceFolders'>[] = [];
-  const finals = new Map<Client__Output, Uint8Array>();
+  const finals = new Map<Client, Uint8Array>();
   for (const client of source.clients)
     finals.set(client, await finalDoubts(connection, client.device, site.genesis));
   requireCurrent(connection.possiblyOld, NOT_EXPORTED);

@@ -72,7 +72,7 @@ export async function prepareTheftStart(
   const { openLog } = await import('../cluster-client/log/open-log.js');
   const { clusterTimeTaiNs } = await fetchCurrentStatus(connection);
   // Cluster time stands still between two entries, and this computer's clock may be behind.
-  if (given !== null && given > BigInt(clusterTimeTaiNs) && given > taiFromDate(Date.now()))
+  if (given !== null && given > clusterTimeTaiNs && given > taiFromDate(Date.now()))
     throw usageError('--since is in the future');
   return findTheftStart(openLog(connection), given);
 }
@@ -132,7 +132,7 @@ async function resolveKey(connected: ClusterAccess, given: string): Promise<Give
     ...clients.flatMap(({ keys }) => keys),
     ...people,
     ...people.flatMap(({ tlsKeys }) => tlsKeys),
-  ].map(({ spki }) => new Uint8Array(spki));
+  ].map(({ spki }) => spki);
   const isMeant = (bytes: Uint8Array): boolean => fingerprintOf(bytes).startsWith(digits);
   const keys = new Map(
     known.filter(isMeant).map((spki) => [fingerprintOf(spki), { spki, certificate: null }]),
@@ -178,11 +178,11 @@ async function holdersOf(connected: ClusterAccess, spki: Uint8Array): Promise<Ke
   const { connection } = connected;
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
   const { people } = (await connection.call('ListPeople', {})).value;
-  const isIt = (key: { readonly spki: Uint8Array }): boolean => equalBytes(new Uint8Array(key.spki), spki);
+  const isIt = (key: { readonly spki: Uint8Array }): boolean => equalBytes(key.spki, spki);
   const { readUnitCertificate } = await import('#evidence/time-stamp-token.js');
   const units: string[] = [];
   for (const client of clients) {
-    const certificates = await fetchUnits(connected, new Uint8Array(client.units));
+    const certificates = await fetchUnits(connected, client.units);
     if (certificates.some((der) => equalBytes(readUnitCertificate(der)?.spki ?? new Uint8Array(0), spki)))
       units.push(client.device);
   }

@@ -4,7 +4,6 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import type { FileKind } from '#platform/files/named-file.js';
-import { auditPolicyFromProto } from '#platform/wire/mapping/common.js';
 import { markupFaultsOf } from '#reporting/practice/markdown.js';
 import { fetchDocument } from '../cluster-client/documents.js';
 import { faultsOf, MAX_SOURCE_BYTES, readSource } from '#reporting/practice/source.js';
@@ -14,7 +13,7 @@ import { fetchEntries, type EntryWithTexts } from '../operator/register/entries.
 import type { ClusterAccess } from '../cluster-client/connection.js';
 import { CliError, exitCodes, usageError, notFoundError } from '../cluster-client/errors.js';
 import type { Language } from '#base/language.js';
-import { fetchCurrentStatus } from '../cluster-client/answers.js';
+import { fetchCurrentStatus, auditPolicyOf } from '../cluster-client/answers.js';
 
 export type PracticeSource = Omit<PracticeText, 'text'>;
 
@@ -70,23 +69,23 @@ export async function fetchPracticeTerms({ connection }: ClusterAccess): Promise
   const { value: policy } = await connection.call('GetPolicy', {});
   const status = await fetchCurrentStatus(connection);
   const { genesis } = (await connection.call('GetGenesis', {})).value;
-  const audit = auditPolicyFromProto('audit', policy.audit);
+  const audit = auditPolicyOf(policy.audit);
   return {
     cluster: status.cluster,
-    genesis: hashGenesisFile(new Uint8Array(genesis)),
+    genesis: hashGenesisFile(genesis),
     sites: status.nodes.map(({ site }) => site),
     policyOid: policy.policyOid,
     sourceName: policy.sourceName,
     sourceOid: policy.sourceOid,
-    taaAlarm: BigInt(policy.taaAlarmNs),
-    taaStop: BigInt(policy.taaStopNs),
+    taaAlarm: policy.taaAlarmNs,
+    taaStop: policy.taaStopNs,
     limit: audit.limit,
     interval: audit.interval,
     maxDelay: audit.maxDelay,
     certificateLife: audit.certificateLife,
     lease: audit.lease,
-    suspensionNotice: BigInt(policy.suspensionNoticeNs),
-    terminationNotice: BigInt(policy.terminationNoticeNs),
+    suspensionNotice: policy.suspensionNoticeNs,
+    terminationNotice: policy.terminationNoticeNs,
     reportDay: policy.reportDay,
     signatures: policy.approvals.find(({ orders }) => orders === 'permits')?.signatures ?? 1,
   };

@@ -12,10 +12,10 @@ import { listChoices, recordsOfType, type Choice } from '../auditor/coverage/rec
 import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
 import type { Log } from '../cluster-client/log/log.js';
+import type { Client } from '../cluster-client/messages.js';
 import type { VerifiedEvidence } from '#evidence/coverage/file.js';
 import type { Genesis } from '#evidence/genesis.js';
 import { TEMPORARY_SUFFIX } from '#platform/files/atomic-file.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fileOfAnotherTaaKept, isEvidenceOfAnotherTaa, isForeignPage } from './foreign-files.js';
 import { listFilesByDevice } from './list-publication.js';
 import {
@@ -32,7 +32,7 @@ export interface ConsentSource {
   readonly connection: Pick<Connection, 'possiblyOld'>;
   readonly log: Log;
   readonly genesis: Genesis;
-  readonly clients: readonly Client__Output[];
+  readonly clients: readonly Client[];
   /** About coverage statements, by device. */
   readonly choices: ReadonlyMap<string, Choice>;
 }

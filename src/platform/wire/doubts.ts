@@ -1,17 +1,8 @@
-/** Converts doubts to and from the messages of proto/taa/v1/doubt.proto. */
+/** Converts doubts to the messages of proto/taa/v1/doubt.proto, and holds the advice about doubts that nodes and `taactl` share. */
 
-import { taiNs } from '#base/time/types.js';
-import {
-  fromStored,
-  isLasting,
-  storedCauseOf,
-  storedCauses,
-  type Doubt,
-  type DoubtPeriod,
-} from '#evidence/doubts/doubt.js';
-import type { Doubt as DoubtMessage, Doubt__Output } from './gen/taa/v1/Doubt.js';
-import type { DoubtPeriod as PeriodMessage, DoubtPeriod__Output } from './gen/taa/v1/DoubtPeriod.js';
-import { MalformedMessage } from './malformed.js';
+import { isLasting, storedCauseOf, type Doubt, type DoubtPeriod } from '#evidence/doubts/doubt.js';
+import type { Doubt as DoubtMessage } from './gen/taa/v1/Doubt.js';
+import type { DoubtPeriod as PeriodMessage } from './gen/taa/v1/DoubtPeriod.js';
 
 const periodToProto = ({ since, until }: DoubtPeriod): PeriodMessage => ({
   sinceTaiNs: String(since ?? 0n),
@@ -41,41 +32,6 @@ export const doubtToProto = ({ amendment, measured, ...doubt }: Doubt): DoubtMes
     },
   }),
 });
-
-function periodOf(period: DoubtPeriod__Output | null): DoubtPeriod {
-  if (period === null) throw new MalformedMessage('period', 'a doubt has one');
-  const since = taiNs(BigInt(period.sinceTaiNs));
-  return { since: since === 0n ? null : since, until: taiNs(BigInt(period.untilTaiNs)) };
-}
-
-/** @throws MalformedMessage, also for a cause that only a newer program knows: leaving it out would hide a doubt */
-export function doubtOf({ amendment, measured, ...message }: Doubt__Output): Doubt {
-  const cause = storedCauses.find((known) => known === message.cause);
-  if (cause === undefined) throw new MalformedMessage('cause', 'it is not known; use a newer program');
-  return fromStored({
-    id: Number(message.id),
-    cause,
-    devices: message.devices,
-    node: message.node === '' ? null : message.node,
-    key: message.keySha256.length === 0 ? null : new Uint8Array(message.keySha256),
-    ...periodOf(message.period),
-    reported: taiNs(BigInt(message.reportedTaiNs)),
-    amendment: amendment && {
-      kind: amendment.withdrawn ? 'withdrawn' : 'corrected',
-      time: taiNs(BigInt(amendment.timeTaiNs)),
-      leaf: Number(amendment.leafIndex),
-      original: periodOf(amendment.original),
-    },
-    ...(measured && {
-      measured: {
-        low: BigInt(measured.lowNs),
-        high: BigInt(measured.highNs),
-        firstFailure: BigInt(measured.firstFailureTaiNs),
-        lastFailure: BigInt(measured.lastFailureTaiNs),
-      },
-    }),
-  });
-}
 
 /** Nodes and `taactl` give the same advice. */
 export const AWAITS_REVIEW =

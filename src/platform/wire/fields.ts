@@ -25,7 +25,7 @@ export function textOf(field: string, value: string, max: number): string {
 }
 
 /** An unsigned integer from `min` to 2^53 − 1. */
-export function countOf(field: string, value: string | number, min = 0): number {
+export function countOf(field: string, value: string | number | bigint, min = 0): number {
   const number = Number(value);
   if (Number.isSafeInteger(number) && number >= min) return number;
   throw new MalformedMessage(field, `it is a whole number from ${min} to 2^53 − 1, not ${value}`);

@@ -1,14 +1,10 @@
 /**
- * Encodes and decodes the response to ListAudits. One device has some 43,000 audits a month, so the node encodes them with a hand-written
+ * Encodes the response to ListAudits. One device has some 43,000 audits a month, so the node encodes them with a hand-written
  * codec, in the thread that found them. Clients decode them like any other message.
  */
 
 import type { DurNs, TaiNs } from '#base/time/types.js';
 import type { StatementVerdict } from '#evidence/certificate/statement-facts.js';
-import { verdicts } from './mapping/common.js';
-import { countOf, instantOf, lengthOf } from './fields.js';
-import type { ListAuditsResponse__Output } from './gen/taa/v1/ListAuditsResponse.js';
-import type { PastAudit__Output } from './gen/taa/v1/PastAudit.js';
 import { MessageWriter } from './encoding/message-writer.js';
 
 /** The longest period that a subscriber may ask for in one call. */
@@ -124,44 +120,3 @@ function writeAudit(writer: MessageWriter, audit: PastAuditMessage, policyFields
 
 /** The ZigZag encoding of an sint32. */
 const zigzag = (value: number): number => (value < 0 ? -2 * value - 1 : 2 * value);
-
-/** @throws MalformedMessage */
-export const pastAuditsOf = ({ audits, next, size }: ListAuditsResponse__Output): PastAuditsMessage => ({
-  audits: audits.map(auditOf),
-  next: countOf('next', next) || null,
-  size: countOf('size', size),
-});
-
-function auditOf(audit: PastAudit__Output): PastAuditMessage {
-  const { measured, end } = audit;
-  return {
-    sequence: countOf('sequence', audit.sequence),
-    leaf: countOf('leaf_index', audit.leafIndex),
-    node: audit.node,
-    found: measured && {
-      earliest: instantOf('earliest_tai_ns', measured.earliestTaiNs),
-      latest: instantOf('latest_tai_ns', measured.latestTaiNs),
-      low: lengthOf('low_ns', measured.lowNs),
-      high: lengthOf('high_ns', measured.highNs),
-    },
-    verdict: verdicts.ours('verdict', audit.verdict),
-    reason: audit.reason,
-    limit: lengthOf('limit_ns', audit.limitNs),
-    interval: lengthOf('interval_ns', audit.intervalNs),
-    lease: lengthOf('lease_ns', audit.leaseNs),
-    certificateLife: lengthOf('certificate_life_ns', audit.certificateLifeNs),
-    policyVersion: countOf('policy_version', audit.policyVersion),
-    recorded: instantOf('recorded_tai_ns', audit.recordedTaiNs),
-    taiMinusUtc: audit.taiMinusUtcS,
-    unitKey: audit.unitKey,
-    end: end && endOf(end),
-  };
-}
-
-function endOf({ leafIndex, recordedTaiNs, voided }: NonNullable<PastAudit__Output['end']>): EndMessage {
-  const at = {
-    leaf: countOf('leaf_index', leafIndex),
-    recorded: instantOf('recorded_tai_ns', recordedTaiNs),
-  };
-  return voided === '' ? { kind: 'certified', ...at } : { kind: 'voided', ...at, reason: voided };
-}

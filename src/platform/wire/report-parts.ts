@@ -2,9 +2,15 @@
 
 import { concat } from '#base/bytes.js';
 import { MAX_REPORT_BYTES } from '#evidence/report-receipt.js';
-import type { GetReportRequest } from './gen/taa/v1/GetReportRequest.js';
-import type { GetReportResponse__Output } from './gen/taa/v1/GetReportResponse.js';
 import { MalformedMessage } from './malformed.js';
+
+/** The fields of GetReportResponse that are read here. The SDK has the size as a string, and the cluster's client as a bigint. */
+interface ReportPart {
+  readonly number: number;
+  readonly size: string | bigint;
+  readonly data: Uint8Array;
+  readonly receipt: Uint8Array;
+}
 
 /**
  * Returns the whole file with its receipt; neither is verified.
@@ -12,7 +18,7 @@ import { MalformedMessage } from './malformed.js';
  * @throws whatever `ask` throws; MalformedMessage if the parts do not form a report
  */
 export async function collectReport(
-  ask: (request: GetReportRequest) => Promise<GetReportResponse__Output>,
+  ask: (request: { month: string; number: number; at: number }) => Promise<ReportPart>,
   month: string,
   number: number,
 ): Promise<{ readonly bytes: Uint8Array; readonly receipt: Uint8Array }> {

@@ -3,7 +3,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { Connection } from '#operations/cluster-client/connection.js';
 import { surveyOf } from '#operations/cluster-client/survey.js';
-import { checkService } from '#operations/operator/subscribers/no-service.js';
+import { checkService } from '#operations/cluster-client/no-service.js';
 import { seen, silent } from '../../support/console/surveyed.js';
 import { nodeOf } from '../../support/console/world.js';
 import { clusterId } from '../../support/rpc/fake-node.js';

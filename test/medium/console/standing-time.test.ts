@@ -82,26 +82,19 @@ for (const role of ['auditor', 'subscriber'] as const)
     t.regex(textOf(describeProvenance(record, null, 'en')), /brought it into the log not before/);
   });
 
-for (const [reason, marks] of [
-  ['DEADLINE_EXCEEDED', [true, true]],
-  ['CATCHING_UP', [true, true]],
-  ['METHOD_UNKNOWN', [undefined, undefined]],
-] as const)
-  test.serial(
-    `if the standing times fail with ${reason}, the Log states ${marks[0] ? 'no time as exact' : 'times as the older release does'}`,
-    async (t) => {
-      const world = stoppedTwice();
-      const node = await nodeOf(t, world);
-      node.node.backend.subscriberIndex.clockOutages = () => Promise.reject(new RpcError(reason));
-      const { ask } = await consoleOf(t, world, node, 'auditor');
-      const filter = { type: 'stopOrder', device: world.device, node: '', person: '', until: '', end: 0 };
-      const { records } = await ask(findRecords, filter);
-      t.deepEqual(
-        records.map(({ isStanding }) => isStanding),
-        [...marks],
-      );
-    },
-  );
+for (const reason of ['DEADLINE_EXCEEDED', 'CATCHING_UP', 'METHOD_UNKNOWN'] as const)
+  test.serial(`if the standing times fail with ${reason}, the Log states no time as exact`, async (t) => {
+    const world = stoppedTwice();
+    const node = await nodeOf(t, world);
+    node.node.backend.subscriberIndex.clockOutages = () => Promise.reject(new RpcError(reason));
+    const { ask } = await consoleOf(t, world, node, 'auditor');
+    const filter = { type: 'stopOrder', device: world.device, node: '', person: '', until: '', end: 0 };
+    const { records } = await ask(findRecords, filter);
+    t.deepEqual(
+      records.map(({ isStanding }) => isStanding),
+      [true, true],
+    );
+  });
 
 test.serial('a stop with a standing time proves no time without a lease', async (t) => {
   const world = stoppedTwice();

@@ -20,15 +20,14 @@ import { overviewView } from '#console/view/overview/page.js';
 import { withGaps } from '#console/view/history-panel.js';
 import { listView } from '#console/view/tsas/list.js';
 import { moveWindow, SECOND, parseWindow, YEAR, zoomWindow } from '#console/view/window.js';
-import { serviceDefinition } from '#platform/wire/descriptor.js';
 import type { Client } from '#platform/wire/gen/taa/v1/Client.js';
 import type { GetStatusResponse } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { catalogue } from '#reporting/diagnosis/catalogue.js';
 import type { Overview } from '#console/view/overview/api.js';
 import { linkFrom, names, NOW, seen, silent } from '../../support/console/surveyed.js';
 import { contradiction } from '../../support/console/world.js';
+import { receivedClients } from '../../support/operations/received.js';
 
-const { ListClients } = serviceDefinition('taa.v1.AdminService');
 const inside: StaffOverviewFacts = {
   limits: { alarm: 1e7, stop: 5e7 },
   waitingOrders: 0,
@@ -167,9 +166,7 @@ function deviceWith(client: Client, isCurrent = true, isImpaired = false): Devic
     certifiedTaiNs: '1',
     leaseEndTaiNs: String(NOW),
   };
-  const { clients } = ListClients.responseDeserialize(
-    ListClients.responseSerialize({ clients: [{ ...healthy, ...client }] }),
-  );
+  const clients = receivedClients([{ ...healthy, ...client }]);
   return clients.map((each) =>
     deviceOf(each, { now: NOW, isTimeKnown: true, isCurrent, isImpaired }),
   )[0] as Device;

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { Connection } from '#operations/cluster-client/connection.js';
-import { followLog } from '../../../cmd/taactl/cli/follow.js';
+import { followLog } from '#operations/cluster-client/log/follow.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { cluster, clusterId, startFake, type FakeNode } from '../../support/rpc/fake-node.js';

@@ -16,6 +16,7 @@ import { commandRefused, RpcError } from '#platform/wire/rpc-error.js';
 import { taactl } from '../../support/taactl/run.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { CliError } from '#operations/cluster-client/errors.js';
+import { decode } from '#operations/cluster-client/decode.js';
 import { formatNs, formatDurationsInText } from '#base/time/duration-text.js';
 import { formatSpan } from '#operations/operator/time-text.js';
 
@@ -93,13 +94,15 @@ test('a duration needs a unit and is read exactly, or it is refused', (t) => {
 
 test('a node’s answer keeps its texts, and enum values are spelled as in the documents', (t) => {
   t.deepEqual(
-    jsonOf({
-      role: 'RAFT_ROLE_PRE_CANDIDATE',
-      subscriber: 'RAFT_ROLE_LEADER',
-      root: Uint8Array.of(1, 255),
-      lastVerdict: 'VERDICT_UNSPECIFIED',
-    }),
-    { role: 'preCandidate', subscriber: 'RAFT_ROLE_LEADER', root: '01ff', lastVerdict: null },
+    jsonOf(
+      decode('GetStatusResponse', {
+        role: 'RAFT_ROLE_PRE_CANDIDATE',
+        leader: 'RAFT_ROLE_LEADER',
+        root: Uint8Array.of(1, 255),
+        clockState: 'CLOCK_STATE_UNSPECIFIED',
+      }),
+    ),
+    { role: 'preCandidate', leader: 'RAFT_ROLE_LEADER', root: '01ff', clockState: null },
   );
 });
 

@@ -38,6 +38,7 @@ import {
 } from '../../support/state-machine/cluster.js';
 import { filled } from '../../support/state-machine/filled-fields.js';
 import { DAY } from '#base/time/types.js';
+import { decode as decodeAnswer } from '#operations/cluster-client/decode.js';
 
 const asStored = (value: unknown) => decode(encode(value as CborInput)) as CborMap;
 const only = (map: CborMap | undefined, like: CborMap) =>
@@ -64,7 +65,10 @@ function withEveryKey() {
 
 function overTheWire(policy: ClusterPolicy) {
   const { GetPolicy } = serviceDefinition('taa.v1.AdminService');
-  return GetPolicy.responseDeserialize(GetPolicy.responseSerialize(policyToProto(policy)));
+  return decodeAnswer(
+    'GetPolicyResponse',
+    GetPolicy.responseDeserialize(GetPolicy.responseSerialize(policyToProto(policy))),
+  );
 }
 
 test('every policy key of a signed order reaches the record and the snapshot', (t) => {

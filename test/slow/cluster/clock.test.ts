@@ -11,7 +11,6 @@ import { CertificateStore } from '#sdk/index.js';
 import type { Stop, TsaClient, VerdictEvent } from '#sdk/index.js';
 import { durNs, NS_PER_MS } from '#base/time/types.js';
 import type { CborMap, CborValue } from '#base/cbor.js';
-import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { forgedSigner } from '../../support/cluster/builds/alterations.js';
 import { alteredBuild } from '../../support/cluster/builds/altered-build.js';
@@ -19,6 +18,7 @@ import { commandLine } from '../../support/cluster/command-line.js';
 import { clockOf, recordsOf } from '../../support/cluster/one-node.js';
 import { followReference } from '../../support/cluster/moved-reference.js';
 import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
+import type { Clock } from '#operations/cluster-client/messages.js';
 
 /** A tenth of a percent: without a reference, the bound of a clock grows by 1 ms a second. */
 const RHO_PPB = 1_000_000;
@@ -62,7 +62,7 @@ test.after.always(async () => {
 
 // ---- helpers -------------------------------------------------------------------------------------------------------
 
-const widthNs = ({ now }: GetClockResponse__Output): number =>
+const widthNs = ({ now }: Clock): number =>
   Number(BigInt(now?.latestTaiNs ?? 0) - BigInt(now?.earliestTaiNs ?? 0));
 
 async function ofType(node: string, type: string): Promise<readonly CborMap[]> {
@@ -81,7 +81,7 @@ async function leafOf(type: string, fits: (record: CborMap) => boolean): Promise
 const allClocksAre = (state: RegExp): Promise<unknown> =>
   until(`every clock to be ${state.source}`, async () => {
     const clocks = await Promise.all(cluster.names.map((name) => clockOf(cluster, name)));
-    return clocks.every((clock) => state.test(clock.state));
+    return clocks.every((clock) => state.test(clock.state ?? ''));
   });
 
 function startTsa(): TsaClient {
@@ -124,7 +124,7 @@ test.serial(
     client = startTsa();
     await client.permitted(TIMEOUT_MS);
     await cluster.reference.stop();
-    await until('holdover', async () => (await clockOf(cluster, 'tokyo')).state === 'CLOCK_STATE_HOLDOVER');
+    await until('holdover', async () => (await clockOf(cluster, 'tokyo')).state === 'holdover');
     const earlier = await clockOf(cluster, 'tokyo');
     await sleep(3_000);
     const later = await clockOf(cluster, 'tokyo');
@@ -140,12 +140,12 @@ test.serial(
     // Each bound has grown from that node's own last samples, so another node's may be much narrower.
     t.true(widthNs(await clockOf(cluster, refusal()?.node ?? '')) / 2 > ms(TAA_STOP_MS) - ms(5));
     await until('the end of the lease', () => interlockOf(client) !== 'open');
-    await allClocksAre(/OUT_OF_TOLERANCE/);
+    await allClocksAre(/outOfTolerance/);
     for (const name of cluster.names)
       t.is(Number((await clockOf(cluster, name)).holdLimitNs), ms(TAA_STOP_MS));
     await leafOf('notice', (record) => record.get('kind') === 'clockOut');
     await cluster.reference.start();
-    await allClocksAre(/_SYNCHRONISED/);
+    await allClocksAre(/^synchronised/);
     await client.permitted(TIMEOUT_MS);
     t.is(interlockOf(client), 'open');
     await leafOf('clockHoldover', (record) => Number(record.get('halfWidth')) <= ms(TAA_STOP_MS));
@@ -200,7 +200,7 @@ test.serial(
   'no clock follows that jump, also after kill -9, until a release says whether the earlier time was right',
   async (t) => {
     const waits = async (name: string): Promise<boolean> =>
-      (await clockOf(cluster, name)).referenceJumpNs !== '0';
+      (await clockOf(cluster, name)).referenceJumpNs !== 0n;
     for (const name of cluster.names) await until(`${name} to wait`, () => waits(name));
     const memory = join(cluster.dataDirectory('tokyo'), 'clock', 'memory');
     await until('the jump in the memory', () => readFileSync(memory, 'utf8').includes('"byNs"'));
@@ -312,16 +312,16 @@ test.serial(
         change: { audit: {}, taaAlarm: durNs(ns), taaStop: durNs(ns) },
       });
     await setLimits(1, 1n);
-    await allClocksAre(/OUT_OF_TOLERANCE|ACQUIRING/);
+    await allClocksAre(/outOfTolerance|acquiring/);
     await cluster.process('osaka').stop();
     cluster.launch('osaka');
-    const limitOfOsaka = async (): Promise<string | undefined> =>
+    const limitOfOsaka = async (): Promise<bigint | undefined> =>
       (await clockOf(cluster, 'osaka').catch(() => null))?.holdLimitNs;
     await until('an answer', async () => (await limitOfOsaka()) !== undefined);
-    t.is(await limitOfOsaka(), '1');
+    t.is(await limitOfOsaka(), 1n);
     await setLimits(2, 100n * NS_PER_MS);
-    await allClocksAre(/_SYNCHRONISED/);
-    t.is(await limitOfOsaka(), '100000000');
+    await allClocksAre(/^synchronised/);
+    t.is(await limitOfOsaka(), 100_000_000n);
   },
 );
 

@@ -45,7 +45,7 @@ async function serveCrowd(t: ExecutionContext): Promise<boolean> {
   );
   t.teardown(() => busy.forEach((child) => child.kill('SIGKILL')));
 
-  async function isSpoiledAfter(before: { term: string; leader: string }): Promise<boolean> {
+  async function isSpoiledAfter(before: { term: bigint; leader: string }): Promise<boolean> {
     const isPaused = await isPausedDuring(async () => void t.is(await crowd.allServed(TIMEOUT_MS), TSAS));
     const { value: after } = await cluster.status();
     if (isPaused && after.term !== before.term) {

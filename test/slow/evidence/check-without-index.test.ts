@@ -254,7 +254,7 @@ test.serial('the console answers a subscriber, who gets nothing of another subsc
 
   const search = { device: log.device, start: 0, end: 256, count: 256 };
   const { entries } = (await connection.call('FindEntries', search)).value;
-  t.true(entries.length > 0 && entries.every(({ leaf }) => !leaf.includes(rival.device)));
+  t.true(entries.length > 0 && entries.every(({ leaf }) => !Buffer.from(leaf).includes(rival.device)));
   await t.throwsAsync(connection.call('FindEntries', { ...search, device: rival.device }), {
     code: 'NOT_FOUND',
   });

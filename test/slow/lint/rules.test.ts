@@ -170,3 +170,17 @@ for (const [code, rule] of packings) plant(beside('bench/packed.ts'), code, rule
 
 // A sealed file.
 plant('src/audit/tiles.ts', 'export const [a, b] = [{ ...{ c: 1 } }, 2];', null);
+
+const generated = "export type { Client } from '#platform/wire/gen/taa/v1/Client.js';";
+plant('cmd/taactl/generated.ts', generated, 'taa(no-generated-types)');
+plant('src/console/generated.ts', generated, 'taa(no-generated-types)');
+plant('src/operations/operator/generated.ts', generated, 'taa(no-generated-types)');
+plant('src/operations/cluster-client/generated.ts', generated, null);
+
+const byRole = [
+  "export const f = (c) => c.call(c.isOfSubscriber ? 'ListReports' : 'GetPolicy');",
+  'export async function f(c, g) { if (!c.isOfSubscriber) await g(); }',
+  'export const f = async ({ isOfSubscriber }, g) => isOfSubscriber && (await g());',
+];
+for (const code of byRole) plant(beside('src/console/role.ts'), code, 'taa(no-call-by-role)');
+plant('src/console/advice.ts', "export const f = (c) => (c.isOfSubscriber ? 'ask' : 'run');", null);

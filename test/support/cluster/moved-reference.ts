@@ -8,12 +8,12 @@ import { until } from './until.js';
 export const followReference = (cluster: LabCluster): Promise<void> =>
   until('the clocks to follow the reference', async () => {
     const clocks = await Promise.all(cluster.names.map((name) => clockOf(cluster, name)));
-    for (const { node } of clocks.filter(({ referenceJumpNs }) => referenceJumpNs !== '0'))
+    for (const { node } of clocks.filter(({ referenceJumpNs }) => referenceJumpNs !== 0n))
       await cluster.order({
         command: 'releaseClock',
         clock: node,
         what: 'latch',
         reason: 'moved on purpose',
       });
-    return clocks.every(({ state }) => state === 'CLOCK_STATE_SYNCHRONISED');
+    return clocks.every(({ state }) => state === 'synchronised');
   });

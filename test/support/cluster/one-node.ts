@@ -5,22 +5,21 @@ import type { LabCluster, RegisteredClient } from '#lab/lab-cluster.js';
 import { decode } from '#base/cbor.js';
 import type { CborMap } from '#base/cbor.js';
 import { isMap } from '#base/cbor-reader.js';
-import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { channelOptions, clientCredentials } from '#platform/pki/tls.js';
 import { openClient } from '#platform/wire/clients.js';
 import type { GetTimeResponse__Output } from '#platform/wire/gen/taa/v1/GetTimeResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { until } from './until.js';
+import type { Status, Clock } from '#operations/cluster-client/messages.js';
 
 /** A running node answers in milliseconds, unless the machine is busy. */
 const ANSWER_WITHIN_MS = 30_000;
 const LEAVES_A_CALL = 512;
 
-export const statusOf = (cluster: LabCluster, node: string): Promise<GetStatusResponse__Output> =>
+export const statusOf = (cluster: LabCluster, node: string): Promise<Status> =>
   cluster.statusOf(node, ANSWER_WITHIN_MS);
 
-export const clockOf = (cluster: LabCluster, node: string): Promise<GetClockResponse__Output> =>
+export const clockOf = (cluster: LabCluster, node: string): Promise<Clock> =>
   cluster.ask(node, async (connection) => {
     const { value } = await connection.call('GetClock', {}, ANSWER_WITHIN_MS);
     return value;
@@ -59,7 +58,7 @@ export async function leaderOf(cluster: LabCluster): Promise<string> {
 export async function handLeadershipTo(cluster: LabCluster, node: string): Promise<void> {
   await until(`${node} leads`, async () => {
     const { role, leader } = await statusOf(cluster, node);
-    if (role === 'RAFT_ROLE_LEADER') return true;
+    if (role === 'leader') return true;
     if (leader === '') return false;
     await cluster.ask(leader, (connection) =>
       connection.call('TransferLeadership', { node }, ANSWER_WITHIN_MS),

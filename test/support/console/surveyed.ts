@@ -1,13 +1,12 @@
 /** The answers of three nodes, as a survey collects them. */
 
-import type { Clock, Status, SurveyedNode } from '#operations/cluster-client/survey.js';
-import { serviceDefinition } from '#platform/wire/descriptor.js';
+import type { SurveyedNode } from '#operations/cluster-client/survey.js';
 import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { receivedStatus, receivedClock } from '../operations/received.js';
 
-const { GetStatus, GetClock } = serviceDefinition('taa.v1.AdminService');
 export const NOW = 1_800_000_000_000_000_000n;
 export const names = ['fukuoka', 'osaka', 'tokyo'];
 
@@ -28,23 +27,19 @@ export function seen(
     bestTaiNs: String(NOW),
     latestTaiNs: String(NOW + 1000n),
   };
-  const own: Status = GetStatus.responseDeserialize(
-    GetStatus.responseSerialize({
-      node,
-      role,
-      leader: 'tokyo',
-      nodes,
-      supportsVersion: SUPPORTED_VERSION,
-      diskSizeBytes: '1',
-      links: names.filter((name) => name !== node).map(linkFrom),
-      backups: [{ kind: 'local', ageSeconds: '60' }],
-      service: {},
-      ...status,
-    }),
-  );
-  const time: Clock = GetClock.responseDeserialize(
-    GetClock.responseSerialize({ now, state: 'CLOCK_STATE_SYNCHRONISED', ...clock }),
-  );
+  const own = receivedStatus({
+    node,
+    role,
+    leader: 'tokyo',
+    nodes,
+    supportsVersion: SUPPORTED_VERSION,
+    diskSizeBytes: '1',
+    links: names.filter((name) => name !== node).map(linkFrom),
+    backups: [{ kind: 'local', ageSeconds: '60' }],
+    service: {},
+    ...status,
+  });
+  const time = receivedClock({ now, state: 'CLOCK_STATE_SYNCHRONISED', ...clock });
   return { node, status: own, clock: time };
 }
 

@@ -1,9 +1,9 @@
 /** Replaces every sentence in the nodes' statuses with a marker, for tests that the diagnosis of `taactl doctor` does not depend on their wording. */
 
-import type { Status } from '#operations/cluster-client/survey.js';
 import type { DoctorFinding } from '#operations/operator/doctor/finding.js';
 import { summarise, type Situation } from '#operations/operator/doctor/summary.js';
 import { doctorExitCode } from '../../../cmd/taactl/commands/doctor/result.js';
+import type { Status } from '#operations/cluster-client/messages.js';
 
 const marked = (sentence: string): string => (sentence === '' ? '' : '■');
 

@@ -7,12 +7,12 @@ import { deviceOf } from '#operations/cluster-client/devices.js';
 import type { Survey, SurveyedNode } from '#operations/cluster-client/survey.js';
 import { surveyOf } from '#operations/cluster-client/survey.js';
 import type { Situation } from '#operations/operator/doctor/summary.js';
-import { serviceDefinition } from '#platform/wire/descriptor.js';
 import type { Client } from '#platform/wire/gen/taa/v1/Client.js';
 import type { GetStatusResponse } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { linkFrom, names, NOW, seen } from '../console/surveyed.js';
 import { Prng } from '../simulation/prng.js';
+import { receivedClients } from '../operations/received.js';
 
 const MINUTE = 60_000_000_000n;
 const LEASE = 3n * MINUTE;
@@ -175,8 +175,6 @@ export const isTimeServed = ({ nodes, hasWitness }: Truth): boolean =>
       ['sound', 'cutOff', 'stalled', 'backupFailed'].includes(state) && !(hasWitness && node === 'fukuoka'),
   );
 
-const { ListClients } = serviceDefinition('taa.v1.AdminService');
-
 /** Null if no node answers, which ends every command with an error of its own. */
 export function observationsOf(truth: Truth): { situation: Situation; survey: Survey } | null {
   const among = (...states: readonly NodeState[]) =>
@@ -192,7 +190,7 @@ export function observationsOf(truth: Truth): { situation: Situation; survey: Su
     keys: [{}],
     ...tsas[kind],
   }));
-  const { clients } = ListClients.responseDeserialize(ListClients.responseSerialize({ clients: listed }));
+  const clients = receivedClients(listed);
   const situation = {
     statuses: [...answers.map(({ node, status }) => ({ node, value: status })), ...silent],
     clocks: [...answers.map(({ node, clock }) => ({ node, value: clock })), ...silent],

@@ -3,7 +3,7 @@
 import { createPrivateKey } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { createConsoleTerminal } from '../../../cmd/shared/console-terminal.js';
-import { followLog } from '../../../cmd/taactl/cli/follow.js';
+import { followLog } from '#operations/cluster-client/log/follow.js';
 import { concat } from '#base/bytes.js';
 import { clocksPage } from '#console/routes/clocks.js';
 import { startConsole } from '#console/server.js';

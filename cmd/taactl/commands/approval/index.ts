@@ -5,7 +5,6 @@
 
 import type { CommandHelp } from '../../../shared/help/description.js';
 import { taiNs } from '#base/time/types.js';
-import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import type { Fields } from '#operations/operator/orders/text.js';
 import { submitOrder } from '../../order/submit.js';
@@ -20,13 +19,14 @@ import {
 } from '#operations/operator/orders/votes.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { notFoundError } from '#operations/cluster-client/errors.js';
+import type { WaitingOrder } from '#operations/cluster-client/messages.js';
 import { utc } from '#operations/operator/time-text.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
 import { missingSignatures, waitsUntilText } from '#operations/operator/orders/waiting.js';
 
 const order = requiredNumber('number of the order (taactl approval list)');
 
-const waitingOrders = async ({ connection }: ClusterAccess): Promise<readonly WaitingOrder__Output[]> => {
+const waitingOrders = async ({ connection }: ClusterAccess): Promise<readonly WaitingOrder[]> => {
   return (await connection.call('ListWaitingOrders', {})).value.orders;
 };
 
@@ -52,7 +52,7 @@ const list = command(
             { title: 'by', value: (row) => row.signer },
             { title: 'approved by', detail: true, value: (row) => row.approvedBy.join(', ') || '-' },
             { title: 'needs', value: (row) => String(row.signatures), right: true },
-            { title: 'waits until (UTC)', value: (row) => waitsUntilText(BigInt(row.until)) },
+            { title: 'waits until (UTC)', value: (row) => waitsUntilText(row.until) },
           ],
           orders,
         ),
@@ -74,7 +74,7 @@ const show = command(
       .option('save', optionalString('new file for what is attached to the order')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const waiting = (await waitingOrders(connected)).find((each) => each.leafIndex === String(flags.order));
+      const waiting = (await waitingOrders(connected)).find((each) => Number(each.leafIndex) === flags.order);
       const found = await inspectOrder(connected, flags.order);
       const { leaf, signer, signerKey, signatures, until, sha256 } = found.proposal;
       if (flags.save !== undefined) await save(flags.save, found.file);
@@ -109,7 +109,7 @@ const deadlineField = (waitsUntil: bigint, noticeDeadline: bigint | null): Field
     : ['waits until', waitsUntilText(waitsUntil)];
 
 const nextOf = (
-  waiting: WaitingOrder__Output | undefined,
+  waiting: WaitingOrder | undefined,
   { leaf, sha256 }: Proposal,
   refusal: string | null,
   noticeDeadline: bigint | null,
@@ -120,7 +120,7 @@ const nextOf = (
         ['waits for', `${missingSignatures(waiting)} more of ${waiting.signatures} signatures`],
         ['approved by', waiting.approvedBy.join(', ') || '-'],
         ['who can approve', waiting.approvers.join(', ') || 'nobody now'],
-        deadlineField(BigInt(waiting.untilTaiNs), noticeDeadline),
+        deadlineField(waiting.untilTaiNs, noticeDeadline),
         ...(refusal === null ? [] : [['WOULD BE REFUSED', refusal] as const]),
         ['to approve', `taactl approval approve ${leaf} --sha256 ${sha256}`],
       ];

@@ -21,7 +21,7 @@ import { verifyCommand } from './verify.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
 import { renderFitted } from '../../../shared/output/layout.js';
 import { requireOutputFile } from '../../cli/output-file.js';
-import { followLog } from '../../cli/follow.js';
+import { followLog } from '#operations/cluster-client/log/follow.js';
 import {
   printDocument,
   printStreamed,
@@ -354,7 +354,7 @@ const csvColumns: readonly Column[] = [...datedColumns, { ...fieldsColumn, title
 const recordCsv = (records: readonly DecodedRecord[]): string =>
   csvOf([
     csvColumns.map(({ title }) => title),
-    ...records.map((record) => csvColumns.map(({ value }) => value(record))),
+    ...records.map((record) => csvColumns.map(({ value }) => String(value(record)))),
   ]);
 
 const lineOf = ({ index, leaf, view, standing }: DecodedRecord, names: DeviceNames): string =>

@@ -36,7 +36,7 @@ export const withCluster = (
   withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     const units = await unitsInCluster(connected);
-    const file = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
+    const file = (await connection.call('GetGenesis', {})).value.genesis;
     const genesis = verifyGenesis(file, nodeVerifier);
     return work({
       name: 'the cluster',

@@ -8,12 +8,12 @@ import { fetchClients, fingerprintOf, requireVersion } from '#operations/cluster
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import type { Applicant } from '#operations/operator/enrolment/enrol.js';
 import { usageError, wholeNumber } from '#operations/cluster-client/errors.js';
+import type { Client } from '#operations/cluster-client/messages.js';
 import type { CommittedOrder, Details } from '#operations/operator/submit-order.js';
 import { readGenesisFile } from '#operations/operator/trust.js';
 import type { Fields } from '#operations/operator/orders/text.js';
 import { describeUnit, fetchUnits } from '#operations/operator/units.js';
 import { includesUnit, type Units } from '#evidence/moment/units.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { formatIdentity } from '#evidence/identity.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -102,7 +102,7 @@ export const enrolCommand = command(
 interface Plan {
   readonly applicant: Applicant;
   readonly key: string;
-  readonly known: Client__Output | undefined;
+  readonly known: Client | undefined;
   /** The order that admits the key; null if the key is registered. */
   readonly order: Order | null;
   readonly plainClock: boolean;
@@ -246,7 +246,7 @@ async function requireRecording(
   { file }: EnrolFlags,
   cluster: ClusterAccess,
   { identity: { name }, units }: Applicant,
-  known: Client__Output | undefined,
+  known: Client | undefined,
 ): Promise<void> {
   const requested = units.map(({ der }) => der);
   const registered = known === undefined ? [] : await fetchUnits(cluster, known.units);

@@ -141,7 +141,7 @@ const fromCluster = (flags: LogFlags, session: Session, query: HistoryQuery): Pr
     await warnOfStaleLeapTable(connected, session);
     const { device, identity, tokenAudit } = await lookUpDevice(connected, query.device);
     const { clusterTimeTaiNs } = (await connection.call('GetStatus', {})).value;
-    const newest = BigInt(clusterTimeTaiNs);
+    const newest = clusterTimeTaiNs;
     const [audits, to] = auditQueryOf(query, device, newest);
     const rows = await fetchAudits(connection, session, audits);
     return {
@@ -316,7 +316,7 @@ const csvOfAudits = (device: string, audits: readonly Audit[]): string =>
     ['device', ...columns.map(({ title }) => title), 'certificate (leaf)'],
     ...audits.map((row) => [
       device,
-      ...columns.map(({ value }) => value(row)),
+      ...columns.map(({ value }) => String(value(row))),
       row.end?.kind === 'certified' ? String(row.end.leaf) : '',
     ]),
   ]);

@@ -5,8 +5,6 @@ import { interlockChecks } from '#evidence/interlock-report.js';
 import { basisNames } from '#evidence/messages/sentences/covered.js';
 import { statedBasis, type Basis } from '#evidence/moment/basis.js';
 import type { Device } from '#operations/cluster-client/device-summary.js';
-import type { AuditPolicy__Output } from '#platform/wire/gen/taa/v1/AuditPolicy.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { deviceOf } from '#operations/cluster-client/devices.js';
 import { survey } from '#operations/cluster-client/survey.js';
 import {
@@ -17,7 +15,7 @@ import {
 } from '#console/view/devices.js';
 import { span, count } from '#console/view/format.js';
 import { noServiceMessages } from '#console/view/outage.js';
-import { checkService } from '#operations/operator/subscribers/no-service.js';
+import { checkService } from '#operations/cluster-client/no-service.js';
 import { isAlertState, troublesOf } from '#operations/cluster-client/device-troubles.js';
 import { rememberNames } from '../../cli/known-names.js';
 import { troubleLine } from '../doctor/lines.js';
@@ -29,9 +27,8 @@ import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { formatNs } from '#base/time/duration-text.js';
-import { taiNs } from '#base/time/types.js';
 import { formatSpan, utc } from '#operations/operator/time-text.js';
-import { fingerprintOf, enumLabel, fetchClients } from '#operations/cluster-client/answers.js';
+import { fingerprintOf, fetchClients } from '#operations/cluster-client/answers.js';
 import { fetchUnits, describeUnit } from '#operations/operator/units.js';
 import { isRecordingKey, unitKeysOf } from '#operations/operator/recording-units.js';
 import { fetchDisprovedAccuracy } from '#operations/cluster-client/stated-accuracy.js';
@@ -39,13 +36,14 @@ import { messageOf } from '#base/thrown.js';
 import { hexOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
 import { listDoubts } from '#operations/cluster-client/doubts.js';
+import type { Client } from '#operations/cluster-client/messages.js';
 import { someNames } from '#operations/operator/doctor/tsa-names.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { doubtText } from './doubt-text.js';
 import { showOpening } from './openings.js';
 
 /** A device with the nodes that have a session with it; each node only knows its own sessions. */
-export interface ListedClient extends Client__Output {
+export interface ListedClient extends Client {
   readonly connectedTo: readonly string[];
 }
 
@@ -157,7 +155,7 @@ export const listCommand = command(
               ...(clients.some(({ tokenRate }) => tokenRate > 0) ? [recordedColumn] : []),
               { title: 'last audit', value: auditAge, right: true },
               { title: offsetTitle(clients[0]), value: lastOffset },
-              { title: 'verdict', value: (row) => enumLabel(row.lastVerdict) ?? '-' },
+              { title: 'verdict', value: (row) => row.lastVerdict ?? '-' },
             ],
             clients,
           ) + adviceFor(clients, connected, 'list'),
@@ -179,7 +177,7 @@ function basisOf({
   checks: stated,
   probed,
   records,
-}: Pick<Client__Output, 'tokenAudit' | 'checks' | 'probed' | 'records'>): Basis {
+}: Pick<Client, 'tokenAudit' | 'checks' | 'probed' | 'records'>): Basis {
   if (tokenAudit != null) return 'sampled';
   const checks = interlockChecks.find((one) => one === stated);
   return statedBasis(checks === undefined ? null : { checks, probed, records });
@@ -223,7 +221,7 @@ function stateOf({ judged, stopAcknowledged }: ClientWithState): string {
 
 /** An ordered end can still be cancelled, so its date is shown until it has come. */
 function comingEndOf({ serviceEndTaiNs, now }: ClientWithState): string | null {
-  const end = taiNs(BigInt(serviceEndTaiNs));
+  const end = serviceEndTaiNs;
   return end > now ? utc(end).slice(0, 10) : null;
 }
 
@@ -233,7 +231,7 @@ function stateWithEnd(client: ClientWithState): string {
 }
 
 function auditAge({ judged: { auditAgeS, isTimeKnown }, lastSequence }: ClientWithState): string {
-  if (lastSequence === '0') return 'never';
+  if (lastSequence === 0n) return 'never';
   if (auditAgeS === null) return isTimeKnown ? '-' : 'not known';
   return `${span(auditAgeS, 'en').replace('\u00a0', ' ')} ago`;
 }
@@ -296,10 +294,10 @@ const connectedTo = (client: ListedClient): string =>
 const lastOffset = ({ judged: { found } }: ClientWithState): string =>
   found === null ? '-' : foundText(found).replaceAll('\u00a0', ' ').replace('−', '-').replaceAll('µ', 'u');
 
-const lastInterval = (client: Client__Output): string =>
-  enumLabel(client.lastVerdict) === null || client.tokenAudit?.lastReason.startsWith('TSA_') === true
+const lastInterval = (client: Client): string =>
+  client.lastVerdict === null || client.tokenAudit?.lastReason.startsWith('TSA_') === true
     ? '-'
-    : `[${formatNs(BigInt(client.lastLowNs), true)}, ${formatNs(BigInt(client.lastHighNs), true)}]`;
+    : `[${formatNs(client.lastLowNs, true)}, ${formatNs(client.lastHighNs, true)}]`;
 
 export const showCommand = command(
   'show <device>',
@@ -328,7 +326,7 @@ export const showCommand = command(
     }),
 );
 
-const unitOf = (client: Client__Output, der: Uint8Array) => ({
+const unitOf = (client: Client, der: Uint8Array) => ({
   ...describeUnit(der),
   recording: unitKeysOf([der]).some((key) => isRecordingKey(client, key)),
 });
@@ -341,9 +339,7 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
     ['identity', client.identity],
     ['state', stateOf(client)],
     ...(client.closure === '' ? [] : [['closed by', client.closure] as const]),
-    ...(client.serviceEndTaiNs === '0'
-      ? []
-      : [['service ends', utc(taiNs(BigInt(client.serviceEndTaiNs)))] as const]),
+    ...(client.serviceEndTaiNs === 0n ? [] : [['service ends', utc(client.serviceEndTaiNs)] as const]),
     ...(client.stopped ? ([['stop order', `leaf ${client.stopOrder}: ${client.stopReason}`]] as const) : []),
     ...(client.tokenAudit == null
       ? [['connected to', connectedTo(client)] as const]
@@ -351,7 +347,7 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
     ...(client.group.length === 0 ? [] : [['shares a unit with', client.group.join(', ')] as const]),
     ['last audit', client.lastSequence],
     ['audited', auditAge(client)],
-    ['last verdict', enumLabel(client.lastVerdict) ?? '-'],
+    ['last verdict', client.lastVerdict ?? '-'],
     [offsetTitle(client), lastInterval(client)],
     ['basis', basisNames[basisOf(client)].en],
     ...auditFields(policy),
@@ -373,13 +369,13 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
   ]);
 }
 
-const tokenLogFields = (client: Client__Output): readonly (readonly [name: string, value: string])[] => [
+const tokenLogFields = (client: Client): readonly (readonly [name: string, value: string])[] => [
   ['tokens recorded', count(Number(client.recordedTokens))],
   ['quota', `${count(client.tokenRate)} tokens a second, ${count(client.tokenBurst)} at once`],
   ['token lists', client.publishesLists ? 'public' : 'private'],
 ];
 
-type TokenAudit = NonNullable<Client__Output['tokenAudit']>;
+type TokenAudit = NonNullable<Client['tokenAudit']>;
 
 const outcomeOf = ({ lastReason, lastDetail }: TokenAudit): string =>
   lastDetail === '' ? lastReason : `${lastReason} (${lastDetail})`;
@@ -395,15 +391,15 @@ function tokenFields(audit: TokenAudit): readonly (readonly [name: string, value
 
 /** The audit policy as output fields. */
 export const auditFields = (
-  policy: AuditPolicy__Output | null,
+  policy: NonNullable<Client['policy']> | null,
 ): readonly (readonly [name: string, value: string])[] =>
   policy === null
     ? []
     : [
-        ['limit', `±${formatNs(BigInt(policy.limitNs))}`],
-        ['interval', formatSpan(BigInt(policy.intervalNs))],
-        ['maximum delay', formatNs(BigInt(policy.maxDelayNs))],
-        ['certificate life', formatSpan(BigInt(policy.certificateLifeNs))],
-        ['lease', formatSpan(BigInt(policy.leaseNs))],
-        ['void after', formatSpan(BigInt(policy.voidAfterNs))],
+        ['limit', `±${formatNs(policy.limitNs)}`],
+        ['interval', formatSpan(policy.intervalNs)],
+        ['maximum delay', formatNs(policy.maxDelayNs)],
+        ['certificate life', formatSpan(policy.certificateLifeNs)],
+        ['lease', formatSpan(policy.leaseNs)],
+        ['void after', formatSpan(policy.voidAfterNs)],
       ];

@@ -4,7 +4,7 @@ import { deviceMessages, gapMessages, shownState } from '#console/view/devices.j
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
 import type { Device } from '#operations/cluster-client/device-summary.js';
 import { gapToTell, isRemedyWaiting, stateToTell } from '#operations/cluster-client/device-troubles.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { Client } from '#operations/cluster-client/messages.js';
 
 export interface ShownClient {
   readonly judged: Device;
@@ -42,7 +42,7 @@ export interface OrderedClient {
   /** As the person typed it. */
   readonly typed: string;
   /** Undefined if no node has told whom the order is about. */
-  readonly client: Client__Output | undefined;
+  readonly client: Client | undefined;
   /** The order needs more signatures. */
   readonly isWaiting: boolean;
 }
@@ -69,6 +69,6 @@ export function releaseOpening(ordered: OrderedClient): string {
     return `${name} is released, but stays stopped while its service is interrupted.`;
   if (client.tokenAudit != null)
     return `${name} is released, and is audited again. It has no interlock, so its owner should wait for a passed audit.`;
-  if (client.policy?.leaseNs === '0') return `${name} is released, and is audited again.`;
+  if (client.policy?.leaseNs === 0n) return `${name} is released, and is audited again.`;
   return `${name} is released, and must pass an audit before it issues again.`;
 }

@@ -2,6 +2,7 @@
 
 import { fingerprintOf } from '#operations/cluster-client/answers.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
+import type { Client } from '#operations/cluster-client/messages.js';
 import type { RetirementPlan } from '#operations/operator/devices/retirement.js';
 import {
   consequenceFields,
@@ -12,7 +13,6 @@ import { deviceLabel } from '#operations/operator/orders/target.js';
 import type { Fields } from '#operations/operator/orders/text.js';
 import type { CommittedOrder } from '#operations/operator/submit-order.js';
 import { utc } from '#operations/operator/time-text.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { flag } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -99,7 +99,7 @@ export const retireCommand = command(
 function printResult(
   flags: GlobalFlags,
   session: Session,
-  client: Client__Output,
+  client: Client,
   { termination, suspensions }: RetirementPlan,
   given: readonly GivenOrder[],
 ): void {

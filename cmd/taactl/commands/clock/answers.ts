@@ -1,7 +1,6 @@
 /** Queries the nodes about their clocks. */
 
 import { builtinLeapTable, taiMinusUtcAt } from '#base/time/leap-table.js';
-import { taiNs } from '#base/time/types.js';
 import type { Session } from '../../cli/settings.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
@@ -23,9 +22,10 @@ export async function fetchClocks(
 /** Warns if this program's leap-second list is out of date. Records carry no TAI − UTC, so their times are converted with that list. */
 export async function warnOfStaleLeapTable({ connection }: ClusterAccess, session: Session): Promise<void> {
   const { value } = await connection.call('GetClock', {});
-  const { bestTaiNs, taiMinusUtcS } = value.now ?? { bestTaiNs: '0', taiMinusUtcS: 0 };
-  const own = taiMinusUtcAt(taiNs(BigInt(bestTaiNs)), builtinLeapTable);
-  if (bestTaiNs === '0' || own === taiMinusUtcS) return;
+  if (value.now === null) return;
+  const { bestTaiNs, taiMinusUtcS } = value.now;
+  const own = taiMinusUtcAt(bestTaiNs, builtinLeapTable);
+  if (bestTaiNs === 0n || own === taiMinusUtcS) return;
   session.stderr.write(
     `taactl: TAI - UTC is ${taiMinusUtcS} s, but ${own} s in the list of leap seconds that this program was built with: UTC times of records since the leap second are wrong by the difference; use a newer taactl\n`,
   );

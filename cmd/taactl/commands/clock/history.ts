@@ -108,8 +108,8 @@ export const plotCommand = command(
         sourceName: value.sourceName,
         period,
         facts,
-        syncLimitNs: BigInt(value.syncLimitNs),
-        holdLimitNs: BigInt(value.holdLimitNs),
+        syncLimitNs: value.syncLimitNs,
+        holdLimitNs: value.holdLimitNs,
       });
       await writeDrawing(flags.svg, drawing);
       const document = {

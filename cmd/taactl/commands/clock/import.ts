@@ -64,7 +64,7 @@ const importCommonView = command(
           const { taaStopNs } = (await connected.connection.call('GetPolicy', {})).value;
           return [
             ...comparisonFields(view),
-            ...wrongPeriods(files.own, files.nict, BigInt(taaStopNs)).map(wrongPeriodField),
+            ...wrongPeriods(files.own, files.nict, taaStopNs).map(wrongPeriodField),
             ...warningsOf('--own', files.own),
             ...warningsOf('--nict', files.nict),
           ];

@@ -1,10 +1,8 @@
 /** `taactl clock …`: the nodes' clocks, their sources, what the log says of them, and leap seconds. */
 
-import { NS_PER_S, taiNs } from '#base/time/types.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { formatUtcOf } from '#base/time/utc-label.js';
 import { posixLabel } from '#base/calendar.js';
-import type { Instant__Output } from '#platform/wire/gen/taa/v1/Instant.js';
-import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { yesNo } from '../../cli/answers.js';
 import { fetchClientsWithSessions } from '../client/list.js';
 import { fetchClocks } from './answers.js';
@@ -21,17 +19,20 @@ import { command, group } from '../../cli/options.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { formatMs, formatAtMost, formatRoughly } from '#base/time/duration-text.js';
 import { describeStandard } from '#operations/operator/standard-text.js';
-import { fetchCurrentStatus, enumLabel } from '#operations/cluster-client/answers.js';
+import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 import { boundOf, waitsForPerson, type ClockAnswer } from '#operations/cluster-client/clocks.js';
 import { servesTime } from '#operations/cluster-client/survey.js';
+import type { Clock } from '#operations/cluster-client/messages.js';
 import { requiredString } from '../../../shared/options.js';
 import { refusalReasons } from '#clock/core/sources/refusal-reasons.js';
 import { writeDrawing } from './drawing-file.js';
 
+type Instant = NonNullable<Clock['now']>;
+
 const reasons: Readonly<Record<string, { readonly what: string } | undefined>> = refusalReasons;
 
 /** For example `no answer: 7, server not synchronised: 2`. A test that only a newer node knows is shown by its name. */
-const rejectionText = (rejections: readonly { readonly test: string; readonly count: string }[]): string =>
+const rejectionText = (rejections: ClockSourceStatus['rejections']): string =>
   rejections.map(({ test, count }) => `${reasons[test]?.what ?? test}: ${count}`).join(', ');
 
 // ---- status --------------------------------------------------------------------------------------------------------
@@ -65,13 +66,13 @@ function subscriberClockTable(answers: readonly ClockAnswer[]): string {
     const references = 'value' in answer ? answer.value.sources : [];
     return (references.length === 0 ? [null] : references).map((source) => ({ answer, source }));
   });
-  const ofClock = (value: (clock: GetClockResponse__Output) => string) => (row: (typeof rows)[number]) =>
+  const ofClock = (value: (clock: Clock) => string) => (row: (typeof rows)[number]) =>
     answerCell(value)(row.answer);
   return renderTable(
     [
       { title: 'node', value: ({ answer }) => answer.node },
       { title: 'site', detail: true, value: ofClock(({ site }) => site) },
-      { title: 'state', value: ofClock(({ state }) => enumLabel(state) ?? '') },
+      { title: 'state', value: ofClock(({ state }) => state ?? '') },
       { title: 'utc', detail: true, value: ofClock(utcOf) },
       { title: 'source', value: ofClock(({ sourceName }) => sourceName) },
       { title: 'TAA - source', value: ({ source }) => (source === null ? '-' : offsetOf(source)) },
@@ -90,7 +91,7 @@ const anomalies: Readonly<Record<string, string>> = {
 
 export function clockTable(answers: readonly ClockAnswer[]): string {
   // A column that shows a fault is no detail.
-  const isTrueOfAny = (test: (clock: GetClockResponse__Output) => boolean): boolean =>
+  const isTrueOfAny = (test: (clock: Clock) => boolean): boolean =>
     answers.some((answer) => 'value' in answer && test(answer.value));
   const lacksReference = isTrueOfAny(({ carriedBy }) => carriedBy !== 'reference');
   const clocks = renderTable<ClockAnswer>(
@@ -98,7 +99,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       { title: 'node', value: ({ node }) => node },
       {
         title: 'state',
-        value: (answer) => ('value' in answer ? (enumLabel(answer.value.state) ?? '') : answer.error.reason),
+        value: (answer) => ('value' in answer ? (answer.value.state ?? '') : answer.error.reason),
       },
       {
         title: 'utc',
@@ -114,7 +115,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
         }),
         right: true,
       },
-      { title: 'leap', value: answerCell(({ leap }) => enumLabel(leap) ?? '') },
+      { title: 'leap', value: answerCell(({ leap }) => leap ?? '') },
       {
         title: 'leap table',
         detail: !isTrueOfAny(({ leapStatus }) => leapStatus?.approved === false),
@@ -149,7 +150,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       {
         title: 'corrected in 24 h',
         detail: true,
-        value: answerCell(({ correctionsNs }) => formatMs(BigInt(correctionsNs))),
+        value: answerCell(({ correctionsNs }) => formatMs(correctionsNs)),
       },
       { title: 'source', detail: true, value: answerCell(({ sourceName }) => sourceName) },
     ],
@@ -208,48 +209,41 @@ const asksForKernelStamps = ({ timeStamps, timeStampsNote }: ClockSourceStatus):
   timeStamps === 'kernel' || timeStampsNote !== '';
 
 /** The time until the clock serves, from polling interval and budget; 'not by itself' if it has no source to ask, or a latch is set. */
-function servesIn(clock: GetClockResponse__Output): string {
+function servesIn(clock: Clock): string {
   if (servesTime(clock)) return '-';
   if (waitsForPerson(clock)) return 'not by itself';
-  const ns = BigInt(clock.toSynchronisationNs);
+  const ns = clock.toSynchronisationNs;
   return ns < NS_PER_S ? 'at the next answer' : `at most ${formatAtMost(ns)}, if the reference answers`;
 }
 
 /** A node states 0 for a length of time that it does not know. */
-const spanOf = (ns: string, suffix = ''): string => (ns === '0' ? '-' : formatRoughly(BigInt(ns)) + suffix);
+const spanOf = (ns: bigint, suffix = ''): string => (ns === 0n ? '-' : formatRoughly(ns) + suffix);
 
-const lengthOf = (ns: string): string => (ns === '-1' ? '-' : formatMs(BigInt(ns)));
+const lengthOf = (ns: bigint): string => (ns === -1n ? '-' : formatMs(ns));
 
 /** Middle and half-width of the interval that contains the difference. */
-function differenceOf(peer: GetClockResponse__Output['clockPeers'][number]): string {
+function differenceOf(peer: Clock['clockPeers'][number]): string {
   if (!peer.compared) return '-';
-  const low = BigInt(peer.differenceLowNs);
-  const high = BigInt(peer.differenceHighNs);
+  const low = peer.differenceLowNs;
+  const high = peer.differenceHighNs;
   return `${formatMs((low + high) / 2n, true)} ±${formatMs((high - low + 1n) / 2n)}`;
 }
 
-interface LastMeasurement {
-  readonly lastOffsetNs: string;
-  readonly lastUncertaintyNs: string;
-  readonly lastAgeNs: string;
-}
-
-const offsetOf = ({ lastOffsetNs, lastUncertaintyNs, lastAgeNs }: LastMeasurement): string =>
-  lastAgeNs === '-1'
+const offsetOf = ({ lastOffsetNs, lastUncertaintyNs, lastAgeNs }: ClockSourceStatus): string =>
+  lastAgeNs === -1n
     ? 'never'
     : // A clock that does not know the time cannot be compared.
-      lastUncertaintyNs === '0'
+      lastUncertaintyNs === 0n
       ? '-'
-      : `${formatMs(BigInt(lastOffsetNs), true)} ±${formatMs(BigInt(lastUncertaintyNs))}`;
+      : `${formatMs(lastOffsetNs, true)} ±${formatMs(lastUncertaintyNs)}`;
 
-const ageOf = ({ lastAgeNs }: LastMeasurement): string =>
-  lastAgeNs === '-1' ? '-' : formatRoughly(BigInt(lastAgeNs));
+const ageOf = ({ lastAgeNs }: ClockSourceStatus): string =>
+  lastAgeNs === -1n ? '-' : formatRoughly(lastAgeNs);
 
-const knowsTime = (now: Instant__Output | null): now is Instant__Output =>
-  now !== null && now.bestTaiNs !== '0';
+const knowsTime = (now: Instant | null): now is Instant => now !== null && now.bestTaiNs !== 0n;
 
-const utcOf = ({ now }: GetClockResponse__Output): string =>
-  knowsTime(now) ? formatUtcOf({ best: taiNs(BigInt(now.bestTaiNs)), taiMinusUtc: now.taiMinusUtcS }) : '-';
+const utcOf = ({ now }: Clock): string =>
+  knowsTime(now) ? formatUtcOf({ best: now.bestTaiNs, taiMinusUtc: now.taiMinusUtcS }) : '-';
 
 // ---- sources -------------------------------------------------------------------------------------------------------
 
@@ -271,7 +265,7 @@ const sources = command(
             ? {
                 node: answer.node,
                 reachable: true,
-                clockState: enumLabel(answer.value.state),
+                clockState: answer.value.state,
                 sources: answer.value.sources.map(sourceJson),
                 standard: answer.value.standard && { ...answer.value.standard },
               }
@@ -295,7 +289,7 @@ const sources = command(
     }),
 );
 
-type ClockSourceStatus = GetClockResponse__Output['sources'][number];
+type ClockSourceStatus = Clock['sources'][number];
 
 const sourceJson = ({ rejections, refusals, ...source }: ClockSourceStatus) => ({
   ...source,
@@ -316,13 +310,9 @@ const roles: Readonly<Record<string, string>> = {
   standard: 'frequency standard: carries the clock while the reference is silent',
 };
 
-export function sourceFields(
-  node: string,
-  clock: GetClockResponse__Output,
-  source: ClockSourceStatus,
-): string {
+export function sourceFields(node: string, clock: Clock, source: ClockSourceStatus): string {
   return renderFields([
-    ['node', `${node} (clock ${enumLabel(clock.state) ?? ''})`],
+    ['node', `${node} (clock ${clock.state ?? ''})`],
     ['source', source.name],
     ['address', source.address || NO_ADDRESS],
     ['role', roles[source.role] ?? source.role],
@@ -333,7 +323,7 @@ export function sourceFields(
     ['samples used', source.accepted],
     ['not used', rejectionText(source.rejections) || 'none'],
     ['node - source', offsetOf(source)],
-    ['round trip', source.lastAgeNs === '-1' ? '-' : formatMs(BigInt(source.lastDelayNs))],
+    ['round trip', source.lastAgeNs === -1n ? '-' : formatMs(source.lastDelayNs)],
     ['age', ageOf(source)],
     ['time stamps', [source.timeStamps, source.timeStampsNote].filter(Boolean).join('; ')],
     ['request budget', `${source.questionsLeft} more requests are allowed now`],
@@ -388,7 +378,7 @@ async function diagramInput(connected: ClusterAccess, session: Session) {
         node,
         site,
         kind,
-        state: clock === null ? null : (enumLabel(clock.state) ?? ''),
+        state: clock === null ? null : (clock.state ?? ''),
         unmonitored: clock?.unmonitored ?? false,
         sources: clock?.sources ?? [],
       };

@@ -120,8 +120,8 @@ function leapTable(answers: readonly ClockAnswer[], current: string): string {
 type Announcement = NodeLeap['announcements'][number];
 
 /** Joins the consecutive months of one order. */
-function runsOf(entries: readonly Announcement[]): readonly (Announcement & { last: string })[] {
-  const runs: (Announcement & { last: string })[] = [];
+function runsOf(entries: readonly Announcement[]): readonly (Announcement & { last: bigint })[] {
+  const runs: (Announcement & { last: bigint })[] = [];
   for (const entry of entries) {
     const run = runs.at(-1);
     if (run?.leafIndex === entry.leafIndex) run.last = entry.midnightPosixS;
@@ -130,7 +130,7 @@ function runsOf(entries: readonly Announcement[]): readonly (Announcement & { la
   return runs;
 }
 
-const describeMidnights = (first: string, last: string): string =>
+const describeMidnights = (first: bigint, last: bigint): string =>
   `before ${day(first)}${last === first ? '' : `, and each month until ${day(last)}`}`;
 
 const approve = command(
@@ -172,7 +172,7 @@ const approve = command(
 /** An expired list may be the newest that the nodes have, so it can be approved, but not without a warning. */
 function endOfList(expiresPosix: bigint): string {
   if (isFinalList(expiresPosix)) return 'never';
-  const end = day(expiresPosix.toString());
+  const end = day(expiresPosix);
   if (expiresPosix * 1000n > BigInt(Date.now())) return end;
   return `${end}: it HAS ENDED, so nothing is issued across a month's end that no entry covers; fetch the current list`;
 }
@@ -209,7 +209,7 @@ const enter = command(
     } as const;
     await submitOrder(flags, session, order, {
       extraFields: async (connected) => [
-        ['midnight', describeMidnights(String(midnight), String(until ?? midnight))],
+        ['midnight', describeMidnights(midnight, until ?? midnight)],
         ...checkLeapEntry(order, await fetchLeapStatus(connected)),
       ],
     });

@@ -2,13 +2,10 @@
 
 import { max } from '#base/time/arithmetic.js';
 import { formatMs } from '#base/time/duration-text.js';
-import { enumLabel } from '#operations/cluster-client/answers.js';
 import { boundOf, waitsForPerson, type ClockAnswer } from '#operations/cluster-client/clocks.js';
+import type { Clock } from '#operations/cluster-client/messages.js';
 import { outageCauses } from '#operations/operator/doctor/outage-causes.js';
-import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { clockStateNames, outageCauseNames } from '#reporting/diagnosis/clock-states.js';
-
-type Clock = GetClockResponse__Output;
 
 const SYNCHRONISED = 'synchronised';
 
@@ -20,10 +17,7 @@ const faults: readonly (readonly [text: string, isTrueOf: (clock: Clock) => bool
     'no majority of the peers confirms the time',
     ({ peers, clockPeers }) => peers === 'unknown' && clockPeers.length > 0,
   ],
-  [
-    'the next leap second is in doubt',
-    ({ leap }) => ['infoStale', 'doubtful'].includes(enumLabel(leap) ?? ''),
-  ],
+  ['the next leap second is in doubt', ({ leap }) => ['infoStale', 'doubtful'].includes(leap ?? '')],
   ['the leap-second list is not approved', ({ leapStatus }) => leapStatus?.approved === false],
   [
     'the frequency standard is not ready',
@@ -37,7 +31,7 @@ const faults: readonly (readonly [text: string, isTrueOf: (clock: Clock) => bool
 ];
 
 const stateOf = (answer: ClockAnswer): string =>
-  'value' in answer ? (enumLabel(answer.value.state) ?? 'unknown') : 'no answer';
+  'value' in answer ? (answer.value.state ?? 'unknown') : 'no answer';
 
 const namesOf = (answers: readonly ClockAnswer[]): string => answers.map(({ node }) => node).join(', ');
 

@@ -18,7 +18,7 @@ const releases: Readonly<Record<string, ClockRelease>> = {
 /** A clock that follows the jump admits that one of its two times was wrong. A silent node must not prevent the order. */
 async function refuseAfterJump(connected: ClusterAccess, node: string): Promise<void> {
   const answer = (await askAll(connected)).find((each) => each.node === node);
-  const jump = answer !== undefined && 'value' in answer ? BigInt(answer.value.referenceJumpNs) : 0n;
+  const jump = answer !== undefined && 'value' in answer ? answer.value.referenceJumpNs : 0n;
   if (jump === 0n) return;
   const size = jump === 1n ? '' : ` by ${formatNs(jump, true)}`;
   throw usageError(

@@ -14,6 +14,7 @@ import { messages } from './messages.js';
 import { explainNoAnswer, isNoAnswer } from './no-answer.js';
 import { doctorExitCode, doctorJson } from './result.js';
 import { doctorText } from './text.js';
+import { jsonOf } from '../../cli/answers.js';
 
 const READ_JOURNALS =
   'If no node answers, read journalctl -u taad -g FATAL at each site: one bug can end them all (docs/guides/recovery.md#every-node-crashes)';
@@ -73,7 +74,7 @@ export const doctorCommand = command(
           written: new Date().toISOString(),
           ...supportBundle(observations, findings),
         };
-        writeTogether([{ file: bundle, contents: `${JSON.stringify(contents, null, 2)}\n` }]);
+        writeTogether([{ file: bundle, contents: `${JSON.stringify(jsonOf(contents), null, 2)}\n` }]);
       }
       const document = {
         cluster: connection.cluster,

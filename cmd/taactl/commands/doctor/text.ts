@@ -19,7 +19,7 @@ function subjectsOf({ statuses, devices }: Situation, language: Language): Reado
   const { covers, comma } = messages[language];
   const best = bestView(statuses);
   const free = valuesOf(statuses)
-    .filter(({ diskSizeBytes }) => diskSizeBytes !== '0')
+    .filter(({ diskSizeBytes }) => diskSizeBytes !== 0n)
     .map(({ node, diskFreeBytes }) => `${node} ${(Number(diskFreeBytes) / 2 ** 30).toFixed(1)} GiB`);
   const ages = (kind: string): string => backupAges(statuses, kind, language) ?? covers.noBackup;
   return {

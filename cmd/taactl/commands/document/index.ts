@@ -60,7 +60,7 @@ const list = command(
       const documents = (await listDocuments(connected)).map((each) => ({
         hash: hexOf(each.hash),
         name: each.name,
-        entry: each.entry === '0' ? null : Number(each.entry),
+        entry: each.entry === 0n ? null : Number(each.entry),
         leaf: each.leafIndex,
         here: each.here,
       }));
@@ -94,7 +94,7 @@ const get = command(
       const { fetchDocument } = await import('#operations/cluster-client/documents.js');
       const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
       const found = await lookUpDocument(connected, flags.hash);
-      const contents = await fetchDocument(connected.connection, new Uint8Array(found.hash));
+      const contents = await fetchDocument(connected.connection, found.hash);
       const file = flags.out ?? downloadNameOf(found);
       refuseExisting([file]);
       writeTogether([{ file, contents }]);
@@ -112,7 +112,7 @@ const erase = command(
   (flags, session) =>
     submitOrder(flags, session, async (connected) => ({
       command: 'eraseDocument',
-      document: new Uint8Array((await lookUpDocument(connected, flags.hash)).hash),
+      document: (await lookUpDocument(connected, flags.hash)).hash,
       reason: flags.reason,
     })),
 );

@@ -133,11 +133,8 @@ const show = command(
       if (doubt === undefined) throw unknownDoubt(id);
       const { certificatesInDoubt } = await import('#operations/auditor/evidence/certificates-in-doubt.js');
       const { connection } = connected;
-      // Subscribers can list audits only for 92 days at a time; their monthly reports count the certificates in doubt.
       const inForce = doubts.filter((each) => !listed.proposed.includes(each));
-      const found = connection.isOfSubscriber
-        ? null
-        : await certificatesInDoubt(connection, doubts, null, flags.all ? Infinity : undefined);
+      const found = await certificatesInDoubt(connection, doubts, null, flags.all ? Infinity : undefined);
       const certificates = found?.devices ?? null;
       const subjectOf = await fetchSubjectNamer(connected);
       const leap = await approvedLeapTable(connected.connection);

@@ -3,8 +3,6 @@
 import { untriedNodes } from '#operations/operator/doctor/tsas.js';
 import { hexOf } from '#base/bytes.js';
 import type { Language } from '#base/language.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
-import type { NodeStatus__Output } from '#platform/wire/gen/taa/v1/NodeStatus.js';
 import { jsonOf, yesNo } from '../../cli/answers.js';
 import { printAnswer, withConnection } from '../../cli/settings.js';
 import { messages as doctorMessages } from '../doctor/messages.js';
@@ -18,6 +16,7 @@ import {
   fetchCurrentStatus,
   type StatusAnswer,
 } from '#operations/cluster-client/answers.js';
+import type { Status } from '#operations/cluster-client/messages.js';
 import { obstaclesOf, restartText } from './restart-text.js';
 
 export const listCommand = command(
@@ -70,29 +69,23 @@ export const listCommand = command(
 );
 
 /** Only the leader knows the progress of the members. A leader that is cut off takes itself for one a little longer, in an earlier term. */
-const leaderViewSince = (
-  current: GetStatusResponse__Output,
-  answers: readonly StatusAnswer[],
-): GetStatusResponse__Output =>
+const leaderViewSince = (current: Status, answers: readonly StatusAnswer[]): Status =>
   answers
     .flatMap((answer) => ('value' in answer ? answer.value : []))
-    .find((view) => isLeader(view) && BigInt(view.term) >= BigInt(current.term)) ?? current;
+    .find((view) => isLeader(view) && view.term >= current.term) ?? current;
 
 /** A member, with null for what the nodes that answered cannot know. */
-type MemberRow = Omit<NodeStatus__Output, 'standing' | 'recentlyActive' | 'matchIndex' | 'suspect'> & {
+type MemberRow = Omit<Status['nodes'][number], 'standing' | 'recentlyActive' | 'matchIndex' | 'suspect'> & {
   readonly standing: string | null;
   readonly recentlyActive: boolean | null;
-  readonly matchIndex: string | null;
+  readonly matchIndex: bigint | null;
   readonly suspect: boolean | null;
   /** The number of entries that the member has not made durable yet. */
-  readonly lag: string | null;
+  readonly lag: bigint | null;
 };
 
 /** Only the leader knows the progress of the others. A damaged log is also reported by the node itself. */
-export function memberRows(
-  view: GetStatusResponse__Output,
-  answers: readonly StatusAnswer[],
-): readonly MemberRow[] {
+export function memberRows(view: Status, answers: readonly StatusAnswer[]): readonly MemberRow[] {
   const suspects = answers.flatMap((answer) =>
     'value' in answer && answer.value.impairments.includes('LOG_SUSPECT') ? [answer.node] : [],
   );
@@ -104,16 +97,15 @@ export function memberRows(
       recentlyActive: isKnown ? row.recentlyActive : null,
       matchIndex: isKnown ? row.matchIndex : null,
       suspect: suspects.includes(row.node) || (isLeader(view) ? row.suspect : null),
-      lag: isLeader(view) ? String(BigInt(view.lastIndex) - BigInt(row.matchIndex)) : null,
+      lag: isLeader(view) ? view.lastIndex - row.matchIndex : null,
     };
   });
 }
 
-const incarnationOf = ({ incarnation }: Pick<MemberRow, 'incarnation'>): string =>
-  hexOf(new Uint8Array(incarnation));
+const incarnationOf = ({ incarnation }: Pick<MemberRow, 'incarnation'>): string => hexOf(incarnation);
 
 /** Says first whether a restart is safe, and then what else is not in order. */
-function openingOf(view: GetStatusResponse__Output, nodes: readonly MemberRow[]): string {
+function openingOf(view: Status, nodes: readonly MemberRow[]): string {
   if (!isLeader(view)) return `It is not known whether a restart is safe: ${whyUnknown(view)}.`;
   const unsafe = [...new Set(obstaclesOf(view).map(({ site }) => site))];
   const namesOf = (isMeant: (row: MemberRow) => boolean): readonly string[] =>
@@ -136,7 +128,7 @@ function openingOf(view: GetStatusResponse__Output, nodes: readonly MemberRow[])
   return `${clauses.join('; ')}.`;
 }
 
-const whyUnknown = ({ leader }: GetStatusResponse__Output): string =>
+const whyUnknown = ({ leader }: Status): string =>
   leader === '' ? 'nobody leads' : 'the leader did not answer';
 
 function nodeTable(nodes: readonly MemberRow[], leader: string | null): string {
@@ -169,7 +161,7 @@ const programOf = ({ programVersion, supportsVersion }: MemberRow): string =>
 const participationText = ({ inForce, standing }: MemberRow): string =>
   inForce ? (standing ?? UNKNOWN) || '-' : `joining${standing ? ` (${standing})` : ''}`;
 
-function remarks(view: GetStatusResponse__Output, unseen: string | null): string {
+function remarks(view: Status, unseen: string | null): string {
   const missing: readonly [string, string][] = unseen === null ? [] : [['leader', unseen]];
   return renderFields([
     ...missing,
@@ -185,7 +177,7 @@ function remarks(view: GetStatusResponse__Output, unseen: string | null): string
   ]);
 }
 
-function changeOf(view: GetStatusResponse__Output): string {
+function changeOf(view: Status): string {
   const { membershipPending, membershipAttested, membershipAwaits, membershipProblem } = view;
   if (!membershipPending)
     return membershipAttested ? 'none' : 'in force, waits for the checkpoint that attests it';
@@ -194,7 +186,7 @@ function changeOf(view: GetStatusResponse__Output): string {
 }
 
 /** Only the leader knows which members are down. */
-export function survivalOf(view: GetStatusResponse__Output): string {
+export function survivalOf(view: Status): string {
   const { criticalSites } = view;
   if (!isLeader(view)) return `${UNKNOWN}: ${whyUnknown(view)}`;
   if (criticalSites.length > 0) return `no: the loss of ${criticalSites.join(' or ')} stops the service`;
@@ -205,10 +197,7 @@ export function survivalOf(view: GetStatusResponse__Output): string {
 }
 
 /** The version in force, and what prevents raising it. */
-export function stateMachine(
-  { stateMachineVersion, nodes }: GetStatusResponse__Output,
-  language: Language,
-): string {
+export function stateMachine({ stateMachineVersion, nodes }: Status, language: Language): string {
   const say = doctorMessages[language].stateMachine;
   const version = say.version(stateMachineVersion);
   const next = stateMachineVersion + 1;

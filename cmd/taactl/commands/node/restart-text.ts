@@ -1,8 +1,8 @@
 /** The line "safe to restart" of `taactl node list`, from the leader's status. */
 
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import type { Status } from '#operations/cluster-client/messages.js';
 
-type LeaderView = Pick<GetStatusResponse__Output, 'restartObstacles'>;
+type LeaderView = Pick<Status, 'restartObstacles'>;
 
 const reasons: Readonly<Record<string, string>> = {
   critical: 'the service depends on it',

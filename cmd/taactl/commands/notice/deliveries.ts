@@ -4,7 +4,7 @@ import { shellQuote } from '#base/safe-text.js';
 import type { ContactState, Undelivered, MailTestRow } from '#operations/operator/subscribers/deliveries.js';
 import { renderTable } from '../../../shared/output/table.js';
 
-export const waitingText = (notices: readonly string[]): string =>
+export const waitingText = (notices: readonly bigint[]): string =>
   notices.length === 0
     ? 'nothing waits'
     : notices.length === 1

@@ -39,7 +39,8 @@ const list = command(
     withConnection(flags, session, async ({ connection }) => {
       const count = wholeNumber('--count', flags.count, 1, 1_000);
       const { value } = await connection.call('ListNotices', { subscriber: flags.subscriber ?? '', count });
-      const notices: { notice: string; topic: string; subject: string; subscribers: string[] }[] = [];
+      const notices: { notice: bigint; topic: string; subject: string; subscribers: readonly string[] }[] =
+        [];
       // The calls are sequential, because a node limits concurrent requests.
       for (const { notice, subscribers } of value.notices) {
         const { topic, subject } = (await connection.call('GetNotice', { notice })).value;

@@ -5,7 +5,6 @@
 
 import type { CommandHelp } from '../../../shared/help/description.js';
 import { personRoles, type PersonOrder, type PersonRole } from '#evidence/members/person-orders.js';
-import type { Person__Output } from '#platform/wire/gen/taa/v1/Person.js';
 import { rotateToCard, setTlsKeyCommand } from './card.js';
 import { enrolCommand, requestCommand } from './join.js';
 import { yesNo } from '../../cli/answers.js';
@@ -16,13 +15,17 @@ import { renderTable } from '../../../shared/output/table.js';
 import { group, publicReason, type Command, withDryRun, command } from '../../cli/options.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { fingerprintOf } from '#operations/cluster-client/answers.js';
+import type { Answer } from '#operations/cluster-client/messages.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
+import { hexOf } from '#base/bytes.js';
+
+type Person = Answer<'ListPeople'>['people'][number];
 
 // ---- list ----------------------------------------------------------------------------------------------------------
 
 /** The fingerprint of the separate TLS key that is in force; null if the registered key does both. */
-function tlsKeyOf({ spki, tlsKeys }: Person__Output): string | null {
-  const inForce = tlsKeys.find(({ signingKey }) => signingKey.toString('hex') === fingerprintOf(spki));
+function tlsKeyOf({ spki, tlsKeys }: Person): string | null {
+  const inForce = tlsKeys.find(({ signingKey }) => hexOf(signingKey) === fingerprintOf(spki));
   return inForce === undefined ? null : fingerprintOf(inForce.spki);
 }
 
@@ -49,7 +52,7 @@ const list = command(
         })),
       };
       print(session, flags, document, () =>
-        renderTable<Person__Output>(
+        renderTable<Person>(
           [
             { title: 'name', value: ({ name }) => name },
             {

@@ -15,12 +15,12 @@ import {
   rederiveReport,
   reportDiffersError,
   fileNameOf,
-  reportFromLog,
-  reportFromNode,
   findReportRecord,
+  openReports,
+  reportsInLog,
+  type Reports,
 } from '#operations/auditor/reports/get.js';
 import {
-  connectsAsSubscriber,
   print,
   printFields,
   requireSetting,
@@ -33,11 +33,10 @@ import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import { wholeNumber, CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import {
-  listReportRecords,
-  type ReportRecord,
-  type ReportSource,
   clusterReportSource,
   scannedReportSource,
+  type ReportRecord,
+  type ReportSource,
 } from '#operations/auditor/reports/log.js';
 import {
   ownReport,
@@ -77,9 +76,7 @@ const list = command(
     sub.positional('subscriber', optionalString('only of this subscriber')).option('data-dir', dataDir),
   async (flags, session) => {
     const wanted = flags.subscriber;
-    const all = (await connectsAsSubscriber(flags, session))
-      ? await withConnection(flags, session, (connected) => ownReports(connected, wanted))
-      : await withReports(flags, session, listReportRecords);
+    const all = await withOpenReports(flags, session, (reports) => reports.list(wanted));
     const found = all.filter((each) => wanted === undefined || each.subscriber === wanted);
     const reports = found.map((each) => ({
       month: formatMonth(each.month),
@@ -165,11 +162,11 @@ const get = command(
       .option('data-dir', dataDir),
   async (flags, session) => {
     const wanted = wantedFromFlags(flags);
-    const { record, contents, receipt, warning, language } = (await connectsAsSubscriber(flags, session))
-      ? await withConnection(flags, session, (connected) =>
-          reportFromNode(connected, wanted, flags, () => trustedGenesis(connected, flags, session)),
-        )
-      : await withReports(flags, session, (log) => reportFromLog(log, wanted, flags));
+    const { record, contents, receipt, warning, language } = await withOpenReports(
+      flags,
+      session,
+      (reports) => reports.file(wanted, flags),
+    );
     const usual = fileNameOf(wanted, record.number, flags.format);
     // The second language of a report is written beside the first.
     const isSecond = flags.out === undefined && language !== null && holdsOther(usual, contents);
@@ -233,11 +230,7 @@ const verify = command(
       verifyByReceipt(flags, session, wanted, given.bytes, readFileOf('--receipt', flags.receipt));
       return;
     }
-    if (await connectsAsSubscriber(flags, session)) {
-      await verifyAsSubscriber(flags, session, wanted, given?.bytes ?? null);
-      return;
-    }
-    await withProvenReport(flags, session, wanted, async (log, record) => {
+    const deriveAgain = async (log: ReportSource, record: ReportRecord): Promise<void> => {
       const derived = await rederiveReport(log, record);
       if (!equalBytes(derived.hash, record.hash)) throw reportDiffersError(record, derived);
       if (given !== null && !equalBytes(given.bytes, derived.file))
@@ -251,6 +244,13 @@ const verify = command(
         confirmedBy: record.confirmedBy,
         ...replacedBy(record, await findReportRecord(log, { ...wanted, number: null })),
       });
+    };
+    if (flags.dataDir !== undefined)
+      return withProvenReport(flags.dataDir, flags, session, wanted, deriveAgain);
+    await withConnection(flags, session, async (connected) => {
+      const { log } = await openReports(connected, () => trustedGenesis(connected, flags, session));
+      if (log === null) await verifyOwnReport(connected, flags, session, wanted, given?.bytes ?? null);
+      else await deriveAgain(log, await findReportRecord(log, wanted));
     });
   },
 );
@@ -263,20 +263,20 @@ const wrongFileError = (file: string | undefined, onRecord: Uint8Array): CliErro
   );
 
 /** A subscriber may not read the log, so this fetches the report with its receipt and verifies the receipt. */
-const verifyAsSubscriber = (
+async function verifyOwnReport(
+  connected: ClusterAccess,
   flags: GlobalFlags & { readonly file?: string | undefined },
   session: Session,
   wanted: WantedReport,
   given: Uint8Array | null,
-): Promise<void> =>
-  withConnection(flags, session, async (connected) => {
-    const signed = await ownReport(connected, wanted, () => trustedGenesis(connected, flags, session));
-    if (given !== null && !equalBytes(given, signed.bytes)) throw wrongFileError(flags.file, signed.hash);
-    const newest = (await ownReports(connected, wanted.subscriber)).findLast(
-      (each) => each.month === signed.month,
-    );
-    printFields(session, flags, { ...signedFields(signed), ...replacedBy(signed, newest) });
-  });
+): Promise<void> {
+  const signed = await ownReport(connected, wanted, () => trustedGenesis(connected, flags, session));
+  if (given !== null && !equalBytes(given, signed.bytes)) throw wrongFileError(flags.file, signed.hash);
+  const newest = (await ownReports(connected, wanted.subscriber)).findLast(
+    (each) => each.month === signed.month,
+  );
+  printFields(session, flags, { ...signedFields(signed), ...replacedBy(signed, newest) });
+}
 
 const signedFields = (signed: VerifiedReport) => ({
   result: 'the cluster made and confirmed this report',
@@ -393,19 +393,30 @@ export async function withReports<T>(
   );
 }
 
+/** Like `withReports`, but also for a person who cannot read the log. */
+function withOpenReports<T>(
+  flags: GlobalFlags & { readonly dataDir?: string | undefined },
+  session: Session,
+  work: (reports: Reports) => Promise<T>,
+): Promise<T> {
+  if (flags.dataDir !== undefined) return withReports(flags, session, (log) => work(reportsInLog(log)));
+  return withConnection(flags, session, async (connected) =>
+    work(await openReports(connected, () => trustedGenesis(connected, flags, session))),
+  );
+}
+
 /** A directory may be a forger's, so its record of the report counts only if the TAA that the reader names has published that record. */
 async function withProvenReport(
+  dataDir: string,
   flags: NamingFlags,
   session: Session,
   wanted: WantedReport,
   work: (log: ReportSource, record: ReportRecord) => Promise<void>,
 ): Promise<void> {
-  if (flags.dataDir === undefined)
-    return withReports(flags, session, async (log) => work(log, await findReportRecord(log, wanted)));
   const { genesis } = requireNamedGenesis(flags, session);
   const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
   const { proveLeaf } = await import('#operations/auditor/evidence/leaf-proof.js');
-  return withDirectoryLog(flags.dataDir, async (stored) => {
+  return withDirectoryLog(dataDir, async (stored) => {
     const log = await scannedReportSource(stored);
     const record = await findReportRecord(log, wanted);
     await proveLeaf(stored, record.leaf, genesis);
@@ -420,5 +431,5 @@ export async function trustedGenesis({ connection }: ClusterAccess, flags: Globa
     "taactl: the receipt is verified by the node's own genesis; give yours with --genesis\n",
   );
   const { value } = await connection.call('GetGenesis', {});
-  return verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis;
+  return verifyGenesis(value.genesis, nodeVerifier).genesis;
 }

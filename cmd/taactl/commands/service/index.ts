@@ -1,8 +1,7 @@
 /** `taactl service …`: interrupts or terminates the service. The cluster notifies the subscribers by itself. */
 
 import type { Argv } from 'yargs';
-import { taiNs, type TaiNs } from '#base/time/types.js';
-import type { Interruption__Output } from '#platform/wire/gen/taa/v1/Interruption.js';
+import type { TaiNs } from '#base/time/types.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, publicReason, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
@@ -13,6 +12,7 @@ import { pageCommand } from './page.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { wholeNumber, usageError } from '#operations/cluster-client/errors.js';
+import type { Answer } from '#operations/cluster-client/messages.js';
 import { utc } from '#operations/operator/time-text.js';
 import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
 import type { ServiceScope } from '#state-machine/subscribers/interruption-state.js';
@@ -138,8 +138,8 @@ const list = command(
       const documents = value.interruptions.map(({ leafIndex, fromTaiNs, untilTaiNs, ...rest }) => ({
         number: leafIndex,
         ...rest,
-        from: utc(taiNs(BigInt(fromTaiNs))),
-        until: untilTaiNs === '0' ? null : utc(taiNs(BigInt(untilTaiNs))),
+        from: utc(fromTaiNs),
+        until: untilTaiNs === 0n ? null : utc(untilTaiNs),
       }));
       print(
         session,
@@ -167,7 +167,10 @@ const list = command(
 
 const toTheMinute = (label: string): string => label.slice(0, 16);
 
-const stateOf = ({ final, inForce }: Pick<Interruption__Output, 'final' | 'inForce'>): string =>
+const stateOf = ({
+  final,
+  inForce,
+}: Pick<Answer<'ListInterruptions'>['interruptions'][number], 'final' | 'inForce'>): string =>
   final ? (inForce ? 'ended for good' : 'ends for good') : inForce ? 'interrupted' : 'planned';
 
 export const serviceCommands = group(

@@ -12,7 +12,12 @@ import { explainNoAnswer } from '../doctor/no-answer.js';
 import { fetchExpiryWarnings } from '#operations/operator/renewal/list.js';
 import { command } from '../../cli/options.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
-import { type NodeAnswer, bestView } from '#operations/cluster-client/answers.js';
+import {
+  bestView,
+  withProtoChecks,
+  type NodeAnswer,
+  type StatusAnswer,
+} from '#operations/cluster-client/answers.js';
 import { statusText } from './text.js';
 
 export function answerJson(answer: NodeAnswer<object>) {
@@ -20,6 +25,13 @@ export function answerJson(answer: NodeAnswer<object>) {
     ? { node: answer.node, reachable: true, ...(jsonOf(answer.value) as Record<string, never>) }
     : { node: answer.node, reachable: false, error: answer.error.reason, detail: answer.error.detail };
 }
+
+const statusJson = (answer: StatusAnswer) =>
+  answerJson(
+    'value' in answer
+      ? { ...answer, value: { ...answer.value, links: answer.value.links.map(withProtoChecks) } }
+      : answer,
+  );
 
 export const statusCommand = command(
   'status',
@@ -50,7 +62,7 @@ export const statusCommand = command(
         waitingOrders: await waitingOrdersOf(connection),
         // If no node has supplied the list, one more call tells a program that has none from a failure.
         expiry: expiry?.map(warningLine) ?? (await expiryLines(connection)),
-        nodes: answers.map(answerJson),
+        nodes: answers.map(statusJson),
       };
       const style = { isWide: flags.output === 'wide', language };
       print(session, flags, document, () => statusText(document, observations, style));

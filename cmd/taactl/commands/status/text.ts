@@ -1,13 +1,8 @@
 /** The output of `taactl status` for people: the verdict, the cluster's figures, a row for each node, and the findings. */
 
 import type { Language } from '#base/language.js';
-import {
-  bestView,
-  enumLabel,
-  type NodeAnswer,
-  type StatusAnswer,
-} from '#operations/cluster-client/answers.js';
-import type { Status } from '#operations/cluster-client/survey.js';
+import { bestView, type NodeAnswer, type StatusAnswer } from '#operations/cluster-client/answers.js';
+import type { Status } from '#operations/cluster-client/messages.js';
 import { backupAges } from '#operations/operator/backup-ages.js';
 import { summarise, type Situation } from '#operations/operator/doctor/summary.js';
 import { tsaSummary } from '#operations/operator/doctor/tsas.js';
@@ -69,8 +64,8 @@ const backupFields = (answers: readonly StatusAnswer[], language: Language): rea
 function nodeTable(answers: readonly StatusAnswer[], language: Language): string {
   const { columns, roles, clockStates, errors, ok } = messages[language];
   const members = bestView(answers)?.nodes ?? [];
-  const nameIn = (names: Readonly<Partial<Record<string, string>>>, code: string): string => {
-    const label = enumLabel(code) ?? '';
+  const nameIn = (names: Readonly<Partial<Record<string, string>>>, code: string | null): string => {
+    const label = code ?? '';
     return names[label] ?? label;
   };
   const siteOf = (answer: StatusAnswer): string =>
@@ -97,6 +92,6 @@ function nodeTable(answers: readonly StatusAnswer[], language: Language): string
 
 /** A table cell, '-' for a node that did not answer. */
 export const answerCell =
-  <T>(value: (answer: T) => string) =>
+  <T>(value: (answer: T) => string | bigint) =>
   (answer: NodeAnswer<T>): string =>
-    'value' in answer ? value(answer.value) : '-';
+    'value' in answer ? String(value(answer.value)) : '-';

@@ -150,8 +150,8 @@ const show = command(
       const { subscriber, details, settledBefore, acknowledgedBefore, devices } = found;
       const request = { subscriber, count: MAX_NOTICES_SEARCHED, withDeliveries: true };
       const { value } = await connected.connection.call('ListNotices', request);
-      const pendingFrom = (leaf: string | undefined): readonly string[] =>
-        value.notices.map(({ notice }) => notice).filter((notice) => BigInt(notice) >= BigInt(leaf ?? 0));
+      const pendingFrom = (leaf = 0n): readonly bigint[] =>
+        value.notices.map(({ notice }) => notice).filter((notice) => notice >= leaf);
       const plain = await plainDetails(connected, details);
       const contacts = contactStates(plain.contacts, (i) => pendingFrom(settledBefore[i]), value);
       const undelivered = undeliveredNotices(value, contacts);

@@ -10,7 +10,7 @@ export async function clusterExportSource(connection: Connection): Promise<Expor
   const log = openLog(connection);
   return {
     ...log,
-    genesisFile: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
+    genesisFile: (await connection.call('GetGenesis', {})).value.genesis,
     // It covers everything that was committed before this command, such as an erasure.
     newest: await log.checkpoint(),
     isPossiblyOld: connection.possiblyOld !== null,

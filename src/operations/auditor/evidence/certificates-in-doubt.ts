@@ -30,7 +30,7 @@ const MAX_AUDITS_READ = 50_000;
 
 /**
  * @param devices ids; null for all
- * @returns null if no node has its index ready
+ * @returns null if no node has its index ready, and for a subscriber
  */
 export async function certificatesInDoubt(
   connection: Connection,
@@ -38,11 +38,14 @@ export async function certificatesInDoubt(
   devices: readonly string[] | null = null,
   budget = MAX_AUDITS_READ,
 ): Promise<CertificatesInDoubt | null> {
+  const log = openLog(connection);
+  // Subscribers can list audits only for 92 days at a time; their monthly reports count the certificates in doubt.
+  if (log.isPartial) return null;
   try {
     const { clients } = (await connection.call('ListClients', { device: '' })).value;
     const names = new Map(clients.map((client) => [client.device, nameOf(client)]));
     const ids = devices ?? [...names.keys()];
-    return { ...(await newestCertificatesInDoubt(openLog(connection), doubts, ids, budget)), names };
+    return { ...(await newestCertificatesInDoubt(log, doubts, ids, budget)), names };
   } catch (error) {
     if (error instanceof RpcError) return null;
     throw error;

@@ -31,7 +31,7 @@ export async function receiptOf(
   sequence: number,
 ): Promise<Uint8Array> {
   try {
-    return new Uint8Array((await connection.call('GetReceipt', { device, sequence })).value.receipt);
+    return (await connection.call('GetReceipt', { device, sequence })).value.receipt;
   } catch (error) {
     if (!(error instanceof RpcError) || error.reason !== 'NOT_FOUND') throw error;
     return receiptFromLog(openLog(connection, device), device, sequence);

@@ -44,6 +44,7 @@ import { scanning, WHOLE_LOG } from '../scanning.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import type { Log } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
+import type { Client } from '../../cluster-client/messages.js';
 
 /** Without an index, a log is searched for doubts only if it can be read in about a minute. */
 const MAX_SEARCHED_LEAVES = 500_000;
@@ -104,10 +105,7 @@ interface Device {
 }
 
 /** Its brackets are all of the log as it was at the first of them, until `catchUp` is called. */
-export function clusterSource(
-  connection: Connection,
-  client: Device & { readonly lastSequence: string },
-): EvidenceSource {
+export function clusterSource(connection: Connection, client: Client): EvidenceSource {
   const { device, lastSequence } = client;
   const reader = openLog(connection, device);
   const log = cachedLog(connection, device);
@@ -144,7 +142,7 @@ export function clusterSource(
     listAnchors: new ListAnchors(log),
     indexedLog: reader.isPartial ? null : log,
     wholeLog: reader.isPartial ? null : reader,
-    genesisFile: async () => new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
+    genesisFile: async () => (await connection.call('GetGenesis', {})).value.genesis,
   };
 }
 

@@ -17,7 +17,7 @@ import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
 import { findRecords, type Log } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { Client } from '../../cluster-client/messages.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
 import type { ProgressCallback } from '../progress.js';
@@ -47,14 +47,14 @@ export interface UnitDirectory<Device> {
 }
 
 /** A subscriber gets the units of its own devices only. */
-export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirectory<Client__Output>> {
+export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirectory<Client>> {
   const reader = openLog(access.connection);
   const clients = await fetchClients(access, '');
-  const read = async (earlier: readonly UnitsOfDevice[]): Promise<UnitDirectory<Client__Output>> => ({
+  const read = async (earlier: readonly UnitsOfDevice[]): Promise<UnitDirectory<Client>> => ({
     ...(await readDirectory(clients, [...clients, ...earlier], reader)),
     ...(reader.isPartial && { isPartial: true }),
   });
-  const seekAll = async (): Promise<UnitDirectory<Client__Output> | JudgeNotReady> => {
+  const seekAll = async (): Promise<UnitDirectory<Client> | JudgeNotReady> => {
     try {
       return await read(reader.isPartial ? await ownUnitLists(access) : await unitListsInIndex(reader));
     } catch (error) {

@@ -8,8 +8,8 @@ import type { Genesis } from '#evidence/genesis.js';
 import type { ReportFileOptions, RenderedReport } from './file.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
-import { listReportRecords, type ReportRecord, type ReportSource } from './log.js';
-import { ownNames, ownReport, type WantedReport } from './own-reports.js';
+import { listReportRecords, clusterReportSource, type ReportRecord, type ReportSource } from './log.js';
+import { ownNames, ownReport, ownReports, type WantedReport } from './own-reports.js';
 
 /** @throws CliError if there is no such report */
 export async function findReportRecord(
@@ -83,7 +83,7 @@ export async function reportFromLog(
   return { record, ...rendered, receipt: null };
 }
 
-export async function reportFromNode(
+async function reportFromNode(
   connected: ClusterAccess,
   wanted: WantedReport,
   as: ReportFileOptions,
@@ -99,4 +99,33 @@ export async function reportFromNode(
     as,
   );
   return { record, ...rendered, receipt: as.format === 'cbor' ? receipt : null };
+}
+
+/** The reports that one person can get. */
+export interface Reports {
+  /** The log from which reports are derived; null if the person cannot read it, and relies on receipts. */
+  readonly log: ReportSource | null;
+  /** @param subscriber whom the person asks for. Reports of others may be listed too */
+  readonly list: (subscriber?: string) => Promise<readonly Omit<ReportRecord, 'size' | 'document'>[]>;
+  readonly file: (wanted: WantedReport, as: ReportFileOptions) => Promise<ReportFile>;
+}
+
+export const reportsInLog = (log: ReportSource): Reports => ({
+  log,
+  list: () => listReportRecords(log),
+  file: (wanted, as) => reportFromLog(log, wanted, as),
+});
+
+/** @param trusted gives the genesis that verifies a receipt */
+export async function openReports(
+  connected: ClusterAccess,
+  trusted: () => Promise<Genesis>,
+): Promise<Reports> {
+  const { connection } = connected;
+  if (!connection.offers('GetReport')) return reportsInLog(await clusterReportSource(connection));
+  return {
+    log: null,
+    list: (subscriber) => ownReports(connected, subscriber),
+    file: (wanted, as) => reportFromNode(connected, wanted, as, trusted),
+  };
 }

@@ -6,7 +6,7 @@ import { decodeDetails } from '#state-machine/subscribers/details.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { saltedHash } from '#base/salted-hash.js';
-import { taiNs } from '#base/time/types.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { Period, ReportBackground } from '#reporting/reports/core/background.js';
 import type { MonthlyReport } from '#reporting/reports/core/format.js';
 import type { DeviceNames, ReportNames } from '#reporting/reports/rendering/names.js';
@@ -15,12 +15,12 @@ import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import type { Genesis } from '#evidence/genesis.js';
 import { parseIdentity } from '#evidence/identity.js';
 import { verifyReport, type VerifiedReport } from '#evidence/report-receipt.js';
-import type { GetReportResponse__Output } from '#platform/wire/gen/taa/v1/GetReportResponse.js';
 import { collectReport } from '#platform/wire/report-parts.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import { fetchClients } from '../../cluster-client/answers.js';
+import type { Answer } from '../../cluster-client/messages.js';
 import { fetchUnits } from '../../operator/units.js';
 import type { ReportRecord } from './log.js';
 import type { Language } from '#base/language.js';
@@ -99,9 +99,9 @@ export async function ownReport(
   return { ...signed, ...requireSigned(signed, wanted, await trusted()), background };
 }
 
-const periodIn = ({ fromTaiNs, toTaiNs }: Readonly<{ fromTaiNs: string; toTaiNs: string }>): Period => ({
-  from: taiNs(BigInt(fromTaiNs)),
-  to: toTaiNs === '0' ? null : taiNs(BigInt(toTaiNs)),
+const periodIn = ({ fromTaiNs, toTaiNs }: Readonly<{ fromTaiNs: TaiNs; toTaiNs: TaiNs }>): Period => ({
+  from: fromTaiNs,
+  to: toTaiNs || null,
 });
 
 /** Undefined for a later part of the file. */
@@ -110,16 +110,16 @@ function backgroundIn({
   retirements,
   devices,
   drillRecords,
-}: GetReportResponse__Output): ReportBackground | undefined {
+}: Answer<'GetReport'>): ReportBackground | undefined {
   if (rules === 0) return undefined;
   return {
     rules,
     retirements: retirements.map((period) => ({ device: period.device, ...periodIn(period) })),
     devices: devices.map(({ device, firstAuditTaiNs, keyless, passesAfterSuspensionsTaiNs }) => ({
       device,
-      firstAudit: firstAuditTaiNs === '0' ? null : taiNs(BigInt(firstAuditTaiNs)),
+      firstAudit: firstAuditTaiNs || null,
       keyless: keyless.map(periodIn),
-      passesAfterSuspensions: passesAfterSuspensionsTaiNs.map((time) => taiNs(BigInt(time))),
+      passesAfterSuspensions: passesAfterSuspensionsTaiNs,
     })),
     drillRecords: drillRecords.map(Number),
   };
@@ -162,7 +162,7 @@ export async function ownNames(
 async function bodyOf({ connection }: ClusterAccess, hash: Uint8Array): Promise<Uint8Array | null> {
   try {
     const { value, node } = await connection.call('GetBody', { hash });
-    if (equalBytes(saltedHash(value.salt, value.body), hash)) return new Uint8Array(value.body);
+    if (equalBytes(saltedHash(value.salt, value.body), hash)) return value.body;
     throw new CliError(
       exitCodes.verificationFailed,
       'BODY_DIFFERS',

@@ -1,6 +1,5 @@
 /** Reads the audit log of a running cluster through its gRPC calls. Commands get this log from `openLog` in ./open-log.ts. */
 
-import { pastAuditsOf } from '#platform/wire/past-audits.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { fetchCurrentStatus } from '../answers.js';
 import type { Connection } from '../connection.js';
@@ -18,16 +17,15 @@ import {
   type TokenSearch,
 } from './log.js';
 import { readAhead } from './read-ahead.js';
+import { pastAuditsOf } from './past-audits.js';
 
 const AUDITS_PER_CALL = 10_000;
 const TOKENS_PER_CALL = 256;
 
-const plain = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
-
 export function clusterLog(connection: Connection): Log {
   const page: Log['page'] = async (start, count) => {
     const { value } = await connection.call('GetEntries', { start, count: Math.min(count, LEAVES_PER_CALL) });
-    return value.leaves.map(plain);
+    return value.leaves;
   };
   const leaves: Log['leaves'] = (start, end) => readLeaves(page, start, end);
   return {
@@ -37,16 +35,13 @@ export function clusterLog(connection: Connection): Log {
     checkpoint: (minSize = 0) => fetchCheckpoint(connection, minSize),
     page,
     leaves,
-    body: async (hash) => {
-      const { value } = await withinRate(() => connection.call('GetBody', { hash }));
-      return { salt: plain(value.salt), body: plain(value.body) };
-    },
+    body: async (hash) => (await withinRate(() => connection.call('GetBody', { hash }))).value,
     inclusionProof: async (leafIndex, size) => {
       const { value } = await withinRate(() => connection.call('GetInclusionProof', { leafIndex, size }));
-      return { leaf: plain(value.leaf), path: value.path.map(plain) };
+      return { leaf: value.leaf, path: value.path };
     },
     consistencyProof: async (firstSize, secondSize) =>
-      (await connection.call('GetConsistencyProof', { firstSize, secondSize })).value.path.map(plain),
+      (await connection.call('GetConsistencyProof', { firstSize, secondSize })).value.path,
     firstAt: async (time, size) =>
       (await askFirstAt(connection, time, size)) ?? bisectByTime(leaves, time, size),
     findPage: (search) => fetchPage(connection, search),
@@ -62,7 +57,7 @@ async function fetchCheckpoint(connection: Connection, minSize: number): Promise
   const size = Number(value.size);
   if (isOutage && size < minSize)
     throw new RpcError('NOT_PUBLISHED', `the nodes have not published a checkpoint with leaf ${minSize - 1}`);
-  return { note: plain(value.note), size, members: plain(value.members) };
+  return { note: value.note, size, members: value.members };
 }
 
 /** Ten years of log take hours to read, so failed calls after the first are retried. */
@@ -90,7 +85,7 @@ async function* readLeaves(page: Log['page'], start: number, end: number): Async
 async function fetchAudits(connection: Connection, query: AuditQuery): ReturnType<Log['audits']> {
   const { device, period, failed } = query;
   const found = [];
-  const span = { fromTaiNs: period.from.toString(), toTaiNs: (period.to + 1n).toString() };
+  const span = { fromTaiNs: period.from, toTaiNs: period.to + 1n };
   for (let start: number | null = 0; start !== null;) {
     const request = { device, ...span, failed, start, count: AUDITS_PER_CALL, partial: true };
     const { value } = await withinRate(() => connection.call('ListAudits', request));
@@ -102,7 +97,7 @@ async function fetchAudits(connection: Connection, query: AuditQuery): ReturnTyp
 }
 
 /** After a change to a node that lags, a recorded token would seem to be missing. */
-function requireSize(size: string, end: number): void {
+function requireSize(size: bigint, end: number): void {
   if (Number(size) < end) throw new RpcError('BEYOND_LOG', `this node's log has ${size} leaves, not ${end}`);
 }
 
@@ -114,7 +109,7 @@ async function fetchPage(connection: Connection, search: RecordSearch): Promise<
     node,
     device,
     person,
-    types: [...types],
+    types,
     start,
     end,
     newest,
@@ -123,8 +118,8 @@ async function fetchPage(connection: Connection, search: RecordSearch): Promise<
     partial: true,
     ...(tokens && {
       withProofs: true,
-      tokensFromTaiNs: String(tokens.from),
-      tokensToTaiNs: String(tokens.to),
+      tokensFromTaiNs: tokens.from,
+      tokensToTaiNs: tokens.to,
       tokenHash: tokens.hash ?? new Uint8Array(0),
     }),
   };
@@ -132,8 +127,8 @@ async function fetchPage(connection: Connection, search: RecordSearch): Promise<
   if (requiresEnd) requireSize(value.size, end);
   const entries = value.entries.map(({ index, leaf, path }) => ({
     index: Number(index),
-    leaf: plain(leaf),
-    ...((tokens !== undefined || path.length > 0) && { path: path.map(plain) }),
+    leaf,
+    ...((tokens !== undefined || path.length > 0) && { path }),
   }));
   return { entries, next: Number(value.next) || null };
 }
@@ -151,7 +146,7 @@ export async function askFirstAt(
   if (time <= 0n) return 0;
   // A token can claim a time that the protocol cannot express.
   if (time !== BigInt.asIntN(64, time)) return size;
-  const request = { device, fromTaiNs: String(time), start: 0, end: 1, count: 1 };
+  const request = { device, fromTaiNs: time, start: 0, end: 1, count: 1 };
   const answer = await withinRate(() => connection.call('FindEntries', request)).catch(nullIfCatchingUp);
   const index = Number(answer?.value.timeIndexPlusOne ?? 0) - 1;
   return index < 0 ? null : Math.min(index, size);
@@ -176,17 +171,14 @@ export async function findLists(
     withProofs: true,
     tokens: tokens
       .slice(0, TOKENS_PER_CALL)
-      .map(({ from, to, hash }) => ({ fromTaiNs: String(from), toTaiNs: String(to), hash })),
+      .map(({ from, to, hash }) => ({ fromTaiNs: from, toTaiNs: to, hash })),
   };
   const { value } = await withinRate(() => connection.call('FindEntries', request));
   requireSize(value.size, end);
   const lists = new Map(
-    value.entries.map(({ index, leaf, path }) => [
-      index,
-      { index: Number(index), leaf: plain(leaf), path: path.map(plain) },
-    ]),
+    value.entries.map(({ index, leaf, path }) => [index, { index: Number(index), leaf, path }]),
   );
-  const listAt = (index: string): IndexedLeaf => {
+  const listAt = (index: bigint): IndexedLeaf => {
     const list = lists.get(index);
     if (list !== undefined) return list;
     throw new RpcError('MALFORMED_MESSAGE', `the node names list ${index}, but did not send it`);

@@ -23,7 +23,7 @@ export function subscriberLog(connection: Connection, device: string | undefined
     audits: async (query) => {
       const { value } = await connection.call('GetStatus', {});
       // No audit is dated much ahead of cluster time.
-      const last = min(query.period.to, BigInt(value.clusterTimeTaiNs) + DAY);
+      const last = min(query.period.to, value.clusterTimeTaiNs + DAY);
       // A node serves a subscriber only this much time in one call.
       const span = BigInt(OWN_AUDITS_DAYS) * DAY;
       const parts = [];

@@ -3,19 +3,19 @@
 import { hexOf } from '#base/bytes.js';
 import type { NodeAnswer } from '../../cluster-client/answers.js';
 import { CliError, exitCodes, isDenied } from '../../cluster-client/errors.js';
-import type { IssueNtpKeyResponse__Output } from '#platform/wire/gen/taa/v1/IssueNtpKeyResponse.js';
 import { parseHostPort } from '#platform/wire/host-port.js';
 import type { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { fetchCurrentStatus } from '../../cluster-client/answers.js';
+import type { Answer } from '../../cluster-client/messages.js';
 
 /** A type, not an interface, so that it is assignable to JSON. */
 export type NtpSource = Readonly<{ node: string; host: string; port: number; keyId: number; key: string }>;
 
-type Answer = NodeAnswer<IssueNtpKeyResponse__Output>;
+type KeyAnswer = NodeAnswer<Answer<'IssueNtpKey'>>;
 
 /** @param reachedAt stands in for the host of a node that listens on all of its addresses */
-function sourceOf(answer: Answer, reachedAt: string): readonly NtpSource[] {
+function sourceOf(answer: KeyAnswer, reachedAt: string): readonly NtpSource[] {
   if ('error' in answer || answer.value.port === 0) return [];
   const { host, port, keyId, key } = answer.value;
   const isWildcard = host === '0.0.0.0' || host === '::';
@@ -24,7 +24,7 @@ function sourceOf(answer: Answer, reachedAt: string): readonly NtpSource[] {
 }
 
 /** The members that may serve NTP but gave no key. @throws RpcError if the caller's role may not fetch keys */
-function failuresOf(members: readonly { readonly node: string }[], answers: readonly Answer[]) {
+function failuresOf(members: readonly { readonly node: string }[], answers: readonly KeyAnswer[]) {
   const names = new Set([...members, ...answers].map(({ node }) => node));
   return [...names].flatMap((node) => {
     const answer = answers.find((each) => each.node === node);

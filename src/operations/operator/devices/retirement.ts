@@ -6,14 +6,13 @@
 import { equalBytes } from '#base/bytes.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import { APPROVAL_TIMEOUT } from '#state-machine/approval/waiting-orders.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { fetchCurrentStatus, requireVersion } from '../../cluster-client/answers.js';
 import type { ClusterAccess, Connection } from '../../cluster-client/connection.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
+import type { Client, WaitingOrder } from '../../cluster-client/messages.js';
 import { fetchSignaturesNeeded } from '../orders/approvers.js';
 import { waitingOrdersOf } from '../orders/same-order.js';
 import { deviceIn } from '../orders/target.js';
@@ -35,7 +34,7 @@ export interface RetirementPlan {
 
 interface Proposed {
   readonly order: Order;
-  readonly waiting: WaitingOrder__Output;
+  readonly waiting: WaitingOrder;
 }
 
 const asEarlier = ({ waiting }: Proposed): RetirementStep['earlier'] => ({
@@ -46,7 +45,7 @@ const asEarlier = ({ waiting }: Proposed): RetirementStep['earlier'] => ({
 /** @throws CliError if the TSA cannot be retired in this way, or not by the caller */
 export async function planRetirement(
   connected: ClusterAccess,
-  client: Client__Output,
+  client: Client,
   { reason, now }: { readonly reason: string; readonly now: boolean },
 ): Promise<RetirementPlan> {
   requireRetirable(client, now);
@@ -72,7 +71,7 @@ export async function planRetirement(
   };
 }
 
-function requireRetirable(client: Client__Output, now: boolean): void {
+function requireRetirable(client: Client, now: boolean): void {
   if (client.tokenAudit == null) return;
   const name = nameOf(client);
   if (now)
@@ -87,7 +86,7 @@ function requireRetirable(client: Client__Output, now: boolean): void {
 
 async function planTermination(
   connected: ClusterAccess,
-  client: Client__Output,
+  client: Client,
   reason: string,
   proposed: readonly Proposed[],
 ): Promise<RetirementPlan['termination']> {
@@ -100,8 +99,8 @@ async function planTermination(
   });
   await requireVersion(connection, endingAt(0n));
   const needsApproval = (await fetchSignaturesNeeded(connected, endingAt(0n))) > 1;
-  const notice = BigInt((await connection.call('GetPolicy', {})).value.terminationNoticeNs);
-  const time = BigInt((await fetchCurrentStatus(connection)).clusterTimeTaiNs);
+  const notice = (await connection.call('GetPolicy', {})).value.terminationNoticeNs;
+  const time = (await fetchCurrentStatus(connection)).clusterTimeTaiNs;
   // The notice counts from the last signature, so the date must hold for as long as the order can be submitted and approved.
   const lastSignature = expiryOf(taiFromDate(Date.now()), time) + (needsApproval ? APPROVAL_TIMEOUT : 0n);
   const end = ((lastSignature + notice) / NS_PER_S + 1n) * NS_PER_S;
@@ -117,17 +116,15 @@ async function planTermination(
 /** The first termination that makes another needless: the device's own, or a wider one that begins by `end`. */
 async function fetchTermination(
   connection: Connection,
-  { device, subscriber }: Client__Output,
+  { device, subscriber }: Client,
   end: bigint,
 ): Promise<{ readonly leaf: number; readonly from: TaiNs } | undefined> {
   const { interruptions } = (await connection.call('ListInterruptions', {})).value;
   return interruptions
     .filter(({ final }) => final)
     .filter(({ scope, name, fromTaiNs }) =>
-      scope === 'device'
-        ? name === device
-        : (scope === 'all' || name === subscriber) && BigInt(fromTaiNs) <= end,
+      scope === 'device' ? name === device : (scope === 'all' || name === subscriber) && fromTaiNs <= end,
     )
-    .map(({ leafIndex, fromTaiNs }) => ({ leaf: Number(leafIndex), from: taiNs(BigInt(fromTaiNs)) }))
+    .map(({ leafIndex, fromTaiNs }) => ({ leaf: Number(leafIndex), from: fromTaiNs }))
     .sort((a, b) => Number(a.from - b.from))[0];
 }

@@ -3,18 +3,18 @@
 import { isFailedHandshake, transportTextOf } from '#platform/wire/rpc-error.js';
 import type { Absence } from '#reporting/diagnosis/absences.js';
 import type { StatusAnswer } from '../../cluster-client/answers.js';
-import type { Status } from '../../cluster-client/survey.js';
+import type { Status } from '../../cluster-client/messages.js';
 import { valuesOf } from './findings.js';
 
 /** Null if the node does not report on that peer. A firewall that passes only TCP or only UDP still shows that the peer runs. */
 function hears({ links }: Status, peer: string): boolean | null {
   const link = links.find((each) => each.peer === peer);
   if (link === undefined) return null;
-  return link.connection === 'LINK_CHECK_OK' || link.clockDatagrams === 'LINK_CHECK_OK';
+  return link.connection === 'ok' || link.clockDatagrams === 'ok';
 }
 
 const isConnected = ({ links }: Status, peer: string): boolean =>
-  links.some((link) => link.peer === peer && link.connection === 'LINK_CHECK_OK');
+  links.some((link) => link.peer === peer && link.connection === 'ok');
 
 /** Whether nothing passes between this node and its peers. If the peers are alone too, nothing points to this site. */
 function isAlone(node: Status, peers: readonly Status[], passes: typeof hears): boolean {
@@ -41,7 +41,7 @@ export function absenceOf(answer: StatusAnswer, statuses: readonly StatusAnswer[
   if (peers.length === 0) return isSilentStranger(answer, statuses) ? 'noMember' : null;
   if ('value' in answer) {
     // A node that has just started has yet to try its peers.
-    if (answer.value.links.some(({ connection }) => connection === 'LINK_CHECK_UNSPECIFIED')) return null;
+    if (answer.value.links.some(({ connection }) => connection === null)) return null;
     if (isAlone(answer.value, peers, hears)) return 'cutOff';
     return isAlone(answer.value, peers, isConnected) ? 'unconnected' : null;
   }

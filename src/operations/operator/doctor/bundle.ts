@@ -4,7 +4,8 @@
  * The only texts are codes, versions, and the names of the cluster, its nodes, sites and time sources.
  */
 
-import type { NodeAnswer } from '../../cluster-client/answers.js';
+import { withProtoChecks, type NodeAnswer } from '../../cluster-client/answers.js';
+import { protoNameOf } from '../../cluster-client/decode.js';
 import type { DoctorFinding } from './finding.js';
 import type { Observations } from './findings.js';
 
@@ -29,7 +30,8 @@ export function supportBundle(
       node: answer.node,
       status: answerOf(answer, (status) => ({
         ...pick(status, 'cluster', 'laboratory', 'site', 'version', 'storageEngine', 'impairments'),
-        ...pick(status, 'role', 'term', 'leader', 'lastIndex', 'commitIndex', 'appliedIndex'),
+        role: protoNameOf('RAFT_ROLE_', status.role),
+        ...pick(status, 'term', 'leader', 'lastIndex', 'commitIndex', 'appliedIndex'),
         ...pick(status, 'logSize', 'publishedSize', 'clusterTimeTaiNs', 'sessions'),
         ...pick(status, 'membershipVersion', 'membershipPending', 'membershipAttested', 'membershipAwaits'),
         ...pick(status, 'criticalSites', 'preferredSite', 'stateMachineVersion', 'supportsVersion'),
@@ -43,7 +45,7 @@ export function supportBundle(
           ...pick(member, 'matchIndex', 'cosignedSize', 'programVersion', 'supportsVersion'),
         })),
         links: status.links.map((link) =>
-          pick(link, 'peer', 'connection', 'largeMessages', 'clockDatagrams'),
+          pick(withProtoChecks(link), 'peer', 'connection', 'largeMessages', 'clockDatagrams'),
         ),
         alarms: status.alarms.map((alarm) => pick(alarm, 'code', 'ageSeconds')),
         backups: status.backups.map((backup) => pick(backup, 'kind', 'ageSeconds', 'failed')),
@@ -51,8 +53,10 @@ export function supportBundle(
       clock: answerOf(
         clocks.find(({ node }) => node === answer.node),
         (clock) => ({
-          ...pick(clock, 'state', 'epoch', 'acceptedSamples', 'rhoPpb', 'leap', 'unmonitored', 'anomaly'),
-          ...pick(clock, 'peers', 'toSynchronisationNs', 'correctionsNs'),
+          state: protoNameOf('CLOCK_STATE_', clock.state),
+          ...pick(clock, 'epoch', 'acceptedSamples', 'rhoPpb'),
+          leap: protoNameOf('LEAP_STATE_', clock.leap),
+          ...pick(clock, 'unmonitored', 'anomaly', 'peers', 'toSynchronisationNs', 'correctionsNs'),
           now: clock.now && pick(clock.now, 'earliestTaiNs', 'latestTaiNs'),
           leapStatus: clock.leapStatus && pick(clock.leapStatus, 'decision', 'tableDaysLeft', 'approved'),
           sources: clock.sources.map((source) => ({

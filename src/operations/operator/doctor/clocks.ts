@@ -1,41 +1,36 @@
 /** The findings about a node's clock and its time sources. */
 
 import { isLoopback } from '#base/loopback.js';
-import { enumLabel } from '../../cluster-client/answers.js';
 import { boundOf, isInLeapHoldover } from '../../cluster-client/clocks.js';
+import type { Clock, Status } from '../../cluster-client/messages.js';
 import type { Bilingual } from '#base/language.js';
 import { formatNs, formatRoughly } from '#base/time/duration-text.js';
 import { noticedErrors } from '#base/time/monitor-votes.js';
 import { MINUTE, NS_PER_MS } from '#base/time/types.js';
-import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { clockStateNames } from '#reporting/diagnosis/clock-states.js';
 import { describeStandard, describeStandardInJapanese } from '../standard-text.js';
 import { found, type DoctorFinding } from './finding.js';
 
-type Status = GetStatusResponse__Output;
-
 /** The delay of the alert TaaClockInHoldover. A long path or a lost packet causes a holdover of a few minutes. */
 export const HOLDOVER_DELAY = 10n * MINUTE;
 
-const isInOutage = ({ carriedBy }: GetClockResponse__Output): boolean =>
-  carriedBy === 'standard' || carriedBy === 'oscillator';
+const isInOutage = ({ carriedBy }: Clock): boolean => carriedBy === 'standard' || carriedBy === 'oscillator';
 
 /** Half of the holdover is spent, which is when the alert TaaHoldoverRunsOut fires. */
-const isRunningOut = (clock: GetClockResponse__Output): boolean =>
-  isInOutage(clock) && BigInt(clock.holdoverLeftNs) <= BigInt(clock.referenceAgeNs);
+const isRunningOut = (clock: Clock): boolean =>
+  isInOutage(clock) && clock.holdoverLeftNs <= clock.referenceAgeNs;
 
-const isInBriefHoldover = (clock: GetClockResponse__Output): boolean =>
-  clock.holdoverAgeNs !== '0' &&
-  BigInt(clock.holdoverAgeNs) < HOLDOVER_DELAY &&
+const isInBriefHoldover = (clock: Clock): boolean =>
+  clock.holdoverAgeNs !== 0n &&
+  clock.holdoverAgeNs < HOLDOVER_DELAY &&
   !isRunningOut(clock) &&
-  clock.referenceJumpNs === '0';
+  clock.referenceJumpNs === 0n;
 
 const NOTHING: Bilingual = { en: '', ja: '' };
 
-const roughly = (ns: string): Bilingual => ({
-  en: formatRoughly(BigInt(ns)),
-  ja: formatRoughly(BigInt(ns), 'ja'),
+const roughly = (ns: bigint): Bilingual => ({
+  en: formatRoughly(ns),
+  ja: formatRoughly(ns, 'ja'),
 });
 
 const carriers = {
@@ -44,7 +39,7 @@ const carriers = {
 } as const;
 
 /** For a clock that is in an outage. Here and in the next function, the English continues a sentence about the clock's state. */
-function describeOutage({ carriedBy, referenceAgeNs, holdoverLeftNs }: GetClockResponse__Output): Bilingual {
+function describeOutage({ carriedBy, referenceAgeNs, holdoverLeftNs }: Clock): Bilingual {
   const carrier = carriedBy === 'standard' ? carriers.standard : carriers.oscillator;
   const silence = roughly(referenceAgeNs);
   const left = roughly(holdoverLeftNs);
@@ -55,9 +50,9 @@ function describeOutage({ carriedBy, referenceAgeNs, holdoverLeftNs }: GetClockR
 }
 
 /** On a long path, the bound passes the limit between two polls, although the reference answers each of them. */
-function describeWideBound(clock: GetClockResponse__Output): Bilingual {
+function describeWideBound(clock: Clock): Bilingual {
   const bound = boundOf(clock) ?? 0n;
-  const limit = BigInt(clock.syncLimitNs);
+  const limit = clock.syncLimitNs;
   if (clock.carriedBy !== 'reference' || bound <= limit) return NOTHING;
   const age = roughly(clock.referenceAgeNs);
   return {
@@ -68,7 +63,7 @@ function describeWideBound(clock: GetClockResponse__Output): Bilingual {
 
 export function clockFindings(
   { node, nodes }: Pick<Status, 'node' | 'nodes'>,
-  clock: GetClockResponse__Output,
+  clock: Clock,
 ): readonly DoctorFinding[] {
   const kind = nodes.find((member) => member.node === node)?.kind;
   const isAtLeap = isInLeapHoldover(clock);
@@ -88,11 +83,7 @@ export function clockFindings(
   ];
 }
 
-function stateFindings(
-  node: string,
-  kind: string | undefined,
-  clock: GetClockResponse__Output,
-): readonly DoctorFinding[] {
+function stateFindings(node: string, kind: string | undefined, clock: Clock): readonly DoctorFinding[] {
   const why = isInOutage(clock) ? describeOutage(clock) : describeWideBound(clock);
   if (isInBriefHoldover(clock)) {
     const end = isInOutage(clock) ? '; it then stops' : '';
@@ -103,7 +94,7 @@ function stateFindings(
       }),
     ];
   }
-  const state = enumLabel(clock.state) ?? 'unknown';
+  const state = clock.state ?? 'unknown';
   // Like a witness, a standby needs no clock to be healthy.
   if (state === 'synchronised' || kind === 'standby') return [];
   const name = state === 'holdover' ? 'longHoldover' : state === 'quarantined' ? state : 'clockState';
@@ -115,15 +106,12 @@ function stateFindings(
   ];
 }
 
-function sourceFindings(
-  node: string,
-  source: GetClockResponse__Output['sources'][number],
-): readonly DoctorFinding[] {
+function sourceFindings(node: string, source: Clock['sources'][number]): readonly DoctorFinding[] {
   const { name, role, address, reach, unanswered, rejected, refusals } = source;
   const denied = refusals.flatMap((refusal) => (refusal.denied ? [refusal.address] : []));
   // The node's own finding CLOCK_DENIED names the cause, which is not the firewall.
   if (reach !== 0 || address.split(', ').every((one) => denied.includes(one))) return [];
-  if (unanswered === '0' && rejected === '0')
+  if (unanswered === 0n && rejected === 0n)
     return [
       found('sourceUntried', node, {
         en: `the source ${name} has not answered yet`,
@@ -143,7 +131,7 @@ function sourceFindings(
   ];
 }
 
-function describeReserve({ carriedBy, holdoverLeftNs }: GetClockResponse__Output): Bilingual {
+function describeReserve({ carriedBy, holdoverLeftNs }: Clock): Bilingual {
   if (carriedBy !== 'reference') return NOTHING;
   const left = roughly(holdoverLeftNs);
   return {
@@ -152,7 +140,7 @@ function describeReserve({ carriedBy, holdoverLeftNs }: GetClockResponse__Output
   };
 }
 
-function standardFindings(node: string, clock: GetClockResponse__Output): readonly DoctorFinding[] {
+function standardFindings(node: string, clock: Clock): readonly DoctorFinding[] {
   if (clock.standard === null) return [];
   const reserve = describeReserve(clock);
   const detail = {
@@ -166,10 +154,7 @@ function standardFindings(node: string, clock: GetClockResponse__Output): readon
  * What the standards of the cluster lack as a whole. Two sites may use one private address for two devices, so that is only a note.
  * @param clocks of the nodes that answer
  */
-export function standardsNotes(
-  members: Status['nodes'],
-  clocks: readonly GetClockResponse__Output[],
-): readonly DoctorFinding[] {
+export function standardsNotes(members: Status['nodes'], clocks: readonly Clock[]): readonly DoctorFinding[] {
   const used = clocks.flatMap(({ node, site, sources }) =>
     sources.flatMap(({ role, address }) => (role === 'standard' ? [{ node, site, address }] : [])),
   );
@@ -195,13 +180,13 @@ export function standardsNotes(
 }
 
 /** What the monitors that answer would notice of a false reference. */
-function monitorsNote(node: string, clock: GetClockResponse__Output): DoctorFinding {
+function monitorsNote(node: string, clock: Clock): DoctorFinding {
   const heard = clock.sources
     .filter(({ role, authenticated, reach }) => role === 'monitor' && authenticated && reach !== 0)
     // A monitor that answered while the clock had no time was not compared. Half its round trip is the least that it leaves open.
     .map((source) => ({
       ...source,
-      uncertaintyNs: BigInt(source.lastUncertaintyNs) || BigInt(source.lastDelayNs) / 2n,
+      uncertaintyNs: source.lastUncertaintyNs || source.lastDelayNs / 2n,
     }));
   const { alarmNs, stopNs } = noticedErrors(heard, boundOf(clock) ?? 0n);
   if (alarmNs === null) return found('fewMonitors', node);

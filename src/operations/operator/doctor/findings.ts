@@ -9,13 +9,7 @@ import { areas, type Declaration, type Severity } from '#reporting/diagnosis/dec
 import type { Detail } from '#reporting/diagnosis/finding-group.js';
 import { warningLine, type ExpiryWarning } from '#state-machine/expiry/texts.js';
 import { DAY_MS } from '#base/time/types.js';
-import {
-  detailsOfImpairment,
-  notesIn,
-  warningsIn,
-  type LinkFault,
-  type ReportedFinding,
-} from '#platform/wire/facts/findings.js';
+import type { LinkFault } from '#platform/wire/facts/findings.js';
 import { explainReason } from '#platform/wire/reasons.js';
 import {
   bestView,
@@ -24,7 +18,7 @@ import {
   type NodeAnswer,
   type StatusAnswer,
 } from '../../cluster-client/answers.js';
-import type { Clock, Status } from '../../cluster-client/survey.js';
+import type { Clock, Status } from '../../cluster-client/messages.js';
 import { clockFindings, standardsNotes } from './clocks.js';
 import {
   byArea,
@@ -38,6 +32,7 @@ import {
 } from './finding.js';
 import { tsaFindings, withoutEndedLoss } from './tsas.js';
 import { mixedVersions, tooOldFindings } from './versions.js';
+import { warningsIn, notesIn, detailsOfImpairment, type ReportedFinding } from './reported.js';
 
 export interface Observations {
   readonly statuses: readonly StatusAnswer[];
@@ -175,7 +170,7 @@ function nodeFindings(status: Status, clocks: Observations['clocks']): readonly 
     ...alarmFindings(status, problems),
     ...notesIn(status).map((note) => fromNode(node, note, 'note')),
     ...tooOldFindings(status),
-    ...(status.diskSizeBytes === '0'
+    ...(status.diskSizeBytes === 0n
       ? [found('spaceUnknown', node, restatingTitle('its volume does not report the free space'))]
       : []),
     ...linkFindings(status),
@@ -195,8 +190,8 @@ const linkChecks = [
 export function linkStateOf({ links }: Status, peer: string): 'up' | 'down' | 'unknown' {
   const link = links.find((each) => each.peer === peer);
   const results = linkChecks.map(([check]) => link?.[check]);
-  if (results.includes('LINK_CHECK_FAILED')) return 'down';
-  return results.every((result) => result === 'LINK_CHECK_OK') ? 'up' : 'unknown';
+  if (results.includes('failed')) return 'down';
+  return results.every((result) => result === 'ok') ? 'up' : 'unknown';
 }
 
 /** The node states the fault of a link as a field too, so the fault can be told in Japanese. */
@@ -224,7 +219,7 @@ function linkFindings(status: Status): readonly DoctorFinding[] {
     const state = linkStateOf(status, peer);
     const link = links.find((each) => each.peer === peer);
     if (peer === node || state === 'up') return [];
-    const untried = linkChecks.flatMap(([check, name]) => (link?.[check] === 'LINK_CHECK_OK' ? [] : [name]));
+    const untried = linkChecks.flatMap(([check, name]) => (link?.[check] === 'ok' ? [] : [name]));
     const kind = link?.fault ?? '';
     const finding =
       state === 'down'

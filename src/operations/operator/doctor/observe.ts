@@ -5,7 +5,7 @@ import { warningsOf } from '#state-machine/expiry/texts.js';
 import { bestView } from '../../cluster-client/answers.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { devicesOf, listClients } from '../../cluster-client/devices.js';
-import { expiriesFromProto } from '../renewal/list.js';
+import { expiriesOf } from '../renewal/list.js';
 import { surveyIn, type Situation } from './summary.js';
 
 export async function observe(connection: Connection): Promise<Situation> {
@@ -17,8 +17,7 @@ export async function observe(connection: Connection): Promise<Situation> {
   // A node that is cut off has an outdated list.
   const lists = answers.filter((answer) => 'value' in answer);
   const list = lists.find(({ node }) => node === bestView(statuses)?.node) ?? lists[0];
-  const expiry =
-    list === undefined ? null : warningsOf(expiriesFromProto(list.value.expiries), Date.now() / 1000);
+  const expiry = list === undefined ? null : warningsOf(expiriesOf(list.value.expiries), Date.now() / 1000);
   const observations = { statuses, clocks, expiry };
   const survey = surveyIn(observations);
   if (survey === null) return { ...observations, devices: null, interruptions: [] };

@@ -1,14 +1,15 @@
 /** The faults that can keep a clock from serving time, for `taactl clock status` and the console. */
 
 import type { OutageCause } from '#reporting/diagnosis/clock-states.js';
-import { servesTime, type Clock } from '../../cluster-client/survey.js';
+import { servesTime } from '../../cluster-client/survey.js';
+import type { Clock } from '../../cluster-client/messages.js';
 
 function isReferenceSilent(clock: Clock): boolean {
   if (servesTime(clock)) return clock.carriedBy === 'standard' || clock.carriedBy === 'oscillator';
   const references = clock.sources.filter(({ role }) => role === 'reference');
   // A node that has just started has not missed an answer yet.
   return (
-    references.length > 0 && references.every(({ reach, unanswered }) => reach === 0 && unanswered !== '0')
+    references.length > 0 && references.every(({ reach, unanswered }) => reach === 0 && unanswered !== 0n)
   );
 }
 
@@ -16,7 +17,7 @@ function isReferenceSilent(clock: Clock): boolean {
 export const outageCauses: readonly (readonly [OutageCause, isTrueOf: (clock: Clock) => boolean])[] = [
   ['referenceWrong', ({ anomaly }) => anomaly === 'confirmed'],
   ['referenceSuspected', ({ anomaly }) => anomaly === 'suspected'],
-  ['referenceJumped', ({ referenceJumpNs }) => referenceJumpNs !== '0'],
+  ['referenceJumped', ({ referenceJumpNs }) => referenceJumpNs !== 0n],
   [
     'peerDisagrees',
     ({ peers, clockPeers }) =>

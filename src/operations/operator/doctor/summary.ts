@@ -3,7 +3,6 @@
  * message for each cause. The verdict comes from the leases and the findings, and the choice of advice never changes it.
  */
 
-import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import type { ServiceVerdict } from '#reporting/diagnosis/verdicts.js';
 import { isInLeapHoldover } from '../../cluster-client/clocks.js';
@@ -15,6 +14,7 @@ import { diagnose, valuesOf, type Observations } from './findings.js';
 import { fold, lostNode, votersIn, type Cause } from './folding.js';
 import { withTsaNames } from './tsa-names.js';
 import { lapseFindings, leasesUnknown, mayNoneIssue, tsasUnlisted } from './tsas.js';
+import { shutDownsIn } from './reported.js';
 
 export interface Situation extends Observations {
   /** Null if no node has listed them. */
@@ -162,10 +162,7 @@ function verdictOf(
     ['partlySeen', seesMinority(survey)],
     [
       'holdover',
-      noAuditingClock(
-        survey,
-        (clock) => clock.state === 'CLOCK_STATE_SYNCHRONISED' || isInLeapHoldover(clock),
-      ),
+      noAuditingClock(survey, (clock) => clock.state === 'synchronised' || isInLeapHoldover(clock)),
     ],
     ['fragile', has(findings, 'criticalSites')],
     ['attention', stateOf(findings) === 'problem'],

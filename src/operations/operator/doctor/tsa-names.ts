@@ -4,13 +4,13 @@
  */
 
 import type { Language } from '#base/language.js';
-import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import { catalogue } from '#reporting/diagnosis/catalogue.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { commandFor } from '../../cluster-client/device-troubles.js';
-import type { Status } from '../../cluster-client/survey.js';
+import type { Status } from '../../cluster-client/messages.js';
 import { found, isOneOf, NO_DETAIL, restatingTitle, type DoctorFinding } from './finding.js';
 import type { Cause } from './folding.js';
+import { shutDownsIn } from './reported.js';
 
 const IDENTITY = /taa:\/\/[^/\s]+\/client\/([\w.-]*[\w-])/g;
 

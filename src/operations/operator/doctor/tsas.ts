@@ -6,16 +6,14 @@
 import { isLeader } from '../../cluster-client/answers.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { tallyOf } from '../../cluster-client/device-troubles.js';
+import type { Status } from '../../cluster-client/messages.js';
 import type { Language } from '#base/language.js';
 import { NS_PER_MS } from '#base/time/types.js';
-import { shutDownsIn } from '#platform/wire/facts/findings.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { isUnreachable } from '#platform/wire/peers/reach-tally.js';
 import { findServiceLoss, turnsDown, type LastLease } from '#reporting/diagnosis/service-loss.js';
 import { found, isOneOf, restatingTitle, type DoctorFinding } from './finding.js';
 import { someNames } from './tsa-names.js';
-
-type Status = GetStatusResponse__Output;
+import { shutDownsIn } from './reported.js';
 
 export const leasesUnknown: DoctorFinding = {
   ...found('noLeaderAnswer', null, {

@@ -2,8 +2,8 @@
 
 import { isOlder } from '#base/node-version/check.js';
 import { areas } from '#reporting/diagnosis/declaration.js';
-import type { Status } from '../../cluster-client/survey.js';
 import { found, inAreas, restatingTitle, type DoctorFinding } from './finding.js';
+import type { Status } from '../../cluster-client/messages.js';
 
 /** The release before this one. The test of the upgrade from the last release fails if this number falls behind. */
 export const OLDEST_SUPPORTED_RELEASE = '0.17.0';

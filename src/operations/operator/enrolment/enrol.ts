@@ -18,7 +18,6 @@ import { peerOf } from '#evidence/peer.js';
 import { trustedRoots } from '#evidence/roots.js';
 import type { UnitCertificate } from '#evidence/time-stamp-token.js';
 import { resolveAnnouncedAddress } from '#platform/wire/peers/announced-address.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { parseHostPort } from '#platform/wire/host-port.js';
 import { bestView, fetchAllStatuses } from '../../cluster-client/answers.js';
 import { certificateRequestIn } from './certificate-request.js';
@@ -27,6 +26,7 @@ import { identityOf, readCertificateFile } from '../../cluster-client/credential
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import { findRecords } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
+import type { Client } from '../../cluster-client/messages.js';
 import { isPlainClock, plainClockCommand } from '../plain-clock.js';
 import { readFileOf } from '../trust.js';
 import { requestedUnits } from '../units.js';
@@ -120,7 +120,7 @@ export function earlierChain(file: string, { identity, spki }: Applicant): reado
 export async function awaitsUnits(
   connection: Connection,
   { units }: Applicant,
-  known: Client__Output | undefined,
+  known: Client | undefined,
 ): Promise<boolean> {
   if (known === undefined) return true;
   if (known.units.length > 0) return false;
@@ -179,7 +179,7 @@ interface EnrolmentChoices {
  */
 export function orderFor(
   { identity, spki }: Applicant,
-  known: Client__Output | undefined,
+  known: Client | undefined,
   { subscriber, addKey, plainClock }: EnrolmentChoices,
 ): Order | null {
   const uri = formatIdentity(identity);
@@ -215,7 +215,7 @@ export async function fetchGenesis(
   expected: VerifiedGenesis | null,
 ): Promise<VerifiedGenesis & { readonly file: Uint8Array; readonly roots: readonly Uint8Array[] }> {
   const { value, node } = await connection.call('GetGenesis', {});
-  const file = new Uint8Array(value.genesis);
+  const file = value.genesis;
   const verified = verifyGenesis(file, nodeVerifier);
   const roots = trustedRoots(verified.genesis.trustAnchors, value.distrustedRoots);
   if (expected === null || equalBytes(expected.hash, verified.hash)) return { ...verified, file, roots };

@@ -5,11 +5,11 @@ import { equalBytes } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { isTokenUri, openSigner } from '#platform/pki/signers/index.js';
 import { proveKey } from '#platform/pki/signers/pkcs11/index.js';
-import type { Person__Output } from '#platform/wire/gen/taa/v1/Person.js';
 import { requireVersion } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { readCertificateFile } from '../../cluster-client/credentials.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
+import type { Answer } from '../../cluster-client/messages.js';
 import { publicKeyIn } from '../issuing.js';
 import { requireTrustedIssuer } from '../orders/root-checks.js';
 import { signAndSubmit } from '../submit-order.js';
@@ -68,7 +68,7 @@ export async function setTlsKeyFirst({ connection, credentials }: ClusterAccess,
 async function holderOf(
   { connection }: ClusterAccess,
   file: string,
-): Promise<{ readonly person: Person__Output; readonly spki: Uint8Array }> {
+): Promise<{ readonly person: Answer<'ListPeople'>['people'][number]; readonly spki: Uint8Array }> {
   const { certificate, identity } = readCertificateFile(file);
   await requireTrustedIssuer(connection, file);
   const { people } = (await connection.call('ListPeople', {})).value;

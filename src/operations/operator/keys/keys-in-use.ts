@@ -27,7 +27,7 @@ const keyOf = (certificate: Uint8Array | undefined): Uint8Array | undefined =>
 export async function fetchKeysInUse(access: ClusterAccess): Promise<ReadonlyMap<string, string>> {
   const { connection } = access;
   const { value } = await connection.call('GetGenesis', {});
-  const { genesis } = verifyGenesis(new Uint8Array(value.genesis), nodeVerifier);
+  const { genesis } = verifyGenesis(value.genesis, nodeVerifier);
   const roots = trustedRoots(genesis.trustAnchors, value.distrustedRoots);
   const { people } = (await connection.call('ListPeople', {})).value;
   const { clients } = (await connection.call('ListClients', { device: '' })).value;

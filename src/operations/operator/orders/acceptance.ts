@@ -2,12 +2,12 @@
 
 import type { Order } from '#state-machine/orders/index.js';
 import type { Connection } from '../../cluster-client/connection.js';
+import type { Answer } from '../../cluster-client/messages.js';
 import { prepareOrder, type Details } from '../submit-order.js';
-import type { CheckOrderResponse__Output } from '#platform/wire/gen/taa/v1/CheckOrderResponse.js';
 import { commandRefused, type RpcError } from '#platform/wire/rpc-error.js';
 import { withAdvice } from './refusal-advice.js';
 
-export type OrderCheck = CheckOrderResponse__Output;
+export type OrderCheck = Answer<'CheckOrder'>;
 
 export async function checkStatement(
   connection: Connection,

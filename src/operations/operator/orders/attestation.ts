@@ -3,7 +3,7 @@
  * names the former members, which after a recovery must never run again.
  */
 
-import { bestView, isLeader, type StatusAnswer, enumLabel } from '../../cluster-client/answers.js';
+import { bestView, isLeader, type StatusAnswer } from '../../cluster-client/answers.js';
 
 /** States in which a clock serves time, and its node can sign the time of a checkpoint. */
 const serving: readonly unknown[] = ['synchronised', 'holdover'];
@@ -18,7 +18,7 @@ export function awaitedAttestation(answers: readonly StatusAnswer[]): string | n
   const clocks = members.flatMap(({ node, kind }) => {
     const answer = answers.find((each) => each.node === node);
     if (kind !== 'full' || answer === undefined || !('value' in answer)) return [];
-    const state = enumLabel(answer.value.clockState);
+    const state = answer.value.clockState;
     return serving.includes(state) ? [] : [`${node} (${state ?? 'unknown'})`];
   });
   if (clocks.length > 0)

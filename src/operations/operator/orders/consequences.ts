@@ -1,8 +1,8 @@
 /** What may follow from an order that restricts a TSA or concerns a key. The sentences are fixed, so that they cost an urgent order no call. */
 
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
+import type { Client } from '../../cluster-client/messages.js';
 import type { Fields } from './text.js';
 
 const NOTIFIED = 'The subscriber is notified.';
@@ -14,7 +14,7 @@ export const consequenceFields = (sentences: readonly string[], awaitsApproval =
   sentences.map((sentence, i) => [i > 0 ? '' : awaitsApproval ? 'once approved' : 'consequences', sentence]);
 
 /** @param client the device that the order is about, if it is known */
-export function orderConsequences(order: Order, client?: Client__Output): readonly string[] {
+export function orderConsequences(order: Order, client?: Client): readonly string[] {
   switch (order.command) {
     case 'stopClient':
       return [
@@ -51,7 +51,7 @@ export function orderConsequences(order: Order, client?: Client__Output): readon
   }
 }
 
-function withoutInterlock(client: Client__Output | undefined): readonly string[] {
+function withoutInterlock(client: Client | undefined): readonly string[] {
   if (client?.tokenAudit == null) return [];
   const partners = `The TSAs that share a unit with ${nameOf(client)} get no Yes meanwhile, unless you remove the unit from ${nameOf(client)}.`;
   return [

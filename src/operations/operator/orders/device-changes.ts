@@ -3,10 +3,10 @@
 import type { Order } from '#state-machine/orders/index.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { OrderChange } from './changes.js';
 import { formatNs } from '#base/time/duration-text.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
+import type { Client } from '../../cluster-client/messages.js';
 
 export async function deviceChanges(connection: Connection, order: Order): Promise<readonly OrderChange[]> {
   if (order.command === 'registerClient')
@@ -39,7 +39,7 @@ export async function deviceChanges(connection: Connection, order: Order): Promi
   }
 }
 
-function tokenLogChanges(client: Client__Output, order: Order): readonly OrderChange[] {
+function tokenLogChanges(client: Client, order: Order): readonly OrderChange[] {
   if (order.command === 'setTokenQuota')
     return [
       { what: 'tokens a second', from: String(client.tokenRate), to: String(order.rate) },
@@ -61,7 +61,7 @@ function tokenLogChanges(client: Client__Output, order: Order): readonly OrderCh
   }));
 }
 
-function keyChange({ keys }: Client__Output, spki: Uint8Array, to: string): OrderChange {
+function keyChange({ keys }: Client, spki: Uint8Array, to: string): OrderChange {
   const key = keys.find((each) => equalBytes(each.spki, spki));
   const from =
     key === undefined ? null : key.compromised ? 'compromised' : key.suspended ? 'suspended' : 'in use';
@@ -73,12 +73,12 @@ const lengths = ['limit', 'interval', 'maxDelay', 'certificateLife', 'lease', 'v
 /** Also shows exceptions that end because the order does not repeat them, which is easily overlooked. */
 async function policyChanges(
   connection: Connection,
-  { policy: now, tokenAudit }: Client__Output,
+  { policy: now, tokenAudit }: Client,
   { policy: exceptions, maxTokens }: Order<'setDevicePolicy'>,
 ): Promise<readonly OrderChange[]> {
   const { audit, maxTokens: usualTokens, tokenMaxDelayNs } = (await connection.call('GetPolicy', {})).value;
   if (now === null || audit === null) return [];
-  const usual = tokenAudit === null ? audit : { ...audit, maxDelayNs: tokenMaxDelayNs, leaseNs: '0' };
+  const usual = tokenAudit === null ? audit : { ...audit, maxDelayNs: tokenMaxDelayNs, leaseNs: 0n };
   const fromTokens = tokenAudit?.maxTokens;
   const toTokens = maxTokens ?? usualTokens;
   const budget: readonly OrderChange[] =
@@ -86,8 +86,8 @@ async function policyChanges(
       ? []
       : [{ what: 'maxTokens', from: String(fromTokens), to: String(toTokens) }];
   const changed = lengths.flatMap((what) => {
-    const from = BigInt(now[`${what}Ns`]);
-    const to = exceptions[what] ?? BigInt(usual[`${what}Ns`]);
+    const from = now[`${what}Ns`];
+    const to = exceptions[what] ?? usual[`${what}Ns`];
     return from === to ? [] : [{ what, from: formatNs(from), to: formatNs(to) }];
   });
   return [...changed, ...budget];

@@ -6,8 +6,8 @@ import type { LeapChange } from '#base/time/leap-votes.js';
 import { usageError } from '../../cluster-client/errors.js';
 import type { NodeLeap } from '../../cluster-client/clocks.js';
 
-export const day = (posix: string | undefined): string =>
-  posix === undefined || posix === '0' ? '-' : posixLabel(Number(posix)).slice(0, 10);
+export const day = (posix: bigint | undefined): string =>
+  posix === undefined || posix === 0n ? '-' : posixLabel(Number(posix)).slice(0, 10);
 
 export const changes = { insert: 1, remove: -1, none: 0 } as const;
 /** The name of each change, by its number in an order. */
@@ -22,16 +22,14 @@ export function checkLeapAnnouncement(
   change: keyof typeof changes,
   nodes: readonly NodeLeap[],
 ): readonly (readonly [string, string])[] {
-  const covering = nodes.filter(({ tableExpiresPosixS }) => midnight <= BigInt(tableExpiresPosixS));
-  if (covering.some(({ midnightPosixS }) => midnight < BigInt(midnightPosixS))) {
+  const covering = nodes.filter(({ tableExpiresPosixS }) => midnight <= tableExpiresPosixS);
+  if (covering.some(({ midnightPosixS }) => midnight < midnightPosixS)) {
     throw usageError(
-      `--month: the midnight before ${day(midnight.toString())} has passed, and the list of leap seconds says what happened then; enter a future month`,
+      `--month: the midnight before ${day(midnight)} has passed, and the list of leap seconds says what happened then; enter a future month`,
     );
   }
   const follows = 'nothing is issued from an hour before that midnight until they agree';
-  const other = covering.find(
-    ({ midnightPosixS, list }) => BigInt(midnightPosixS) === midnight && list !== change,
-  );
+  const other = covering.find(({ midnightPosixS, list }) => midnightPosixS === midnight && list !== change);
   if (other !== undefined) {
     return [
       [
@@ -40,7 +38,7 @@ export function checkLeapAnnouncement(
       ],
     ];
   }
-  const isLater = covering.some(({ midnightPosixS }) => BigInt(midnightPosixS) !== midnight);
+  const isLater = covering.some(({ midnightPosixS }) => midnightPosixS !== midnight);
   return isLater ? [['list', `it covers that month too; if it says something else, ${follows}`]] : [];
 }
 
@@ -59,8 +57,7 @@ export function checkLeapEntry(
   );
   const withdrawn = (nodes[0]?.announcements ?? [])
     .filter(
-      (entry) =>
-        entry.change !== 0 && entry.change !== change && midnights.includes(BigInt(entry.midnightPosixS)),
+      (entry) => entry.change !== 0 && entry.change !== change && midnights.includes(entry.midnightPosixS),
     )
     .map(({ midnightPosixS }) => day(midnightPosixS));
   if (withdrawn.length > 0)

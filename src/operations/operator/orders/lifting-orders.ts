@@ -6,10 +6,10 @@
  * the release, its approver will release tsa-1 without having heard of the new cause.
  */
 
-import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { lapseCausedBy, type Order } from '#state-machine/orders/index.js';
 import type { Connection } from '../../cluster-client/connection.js';
+import type { WaitingOrder } from '../../cluster-client/messages.js';
 import { waitingOrdersOf } from './same-order.js';
 
 interface Restriction {
@@ -27,7 +27,7 @@ const restrictions: Partial<Record<Order['command'], Restriction>> = {
 export async function fetchLiftingAdvice(connection: Connection, order: Order): Promise<string | null> {
   const restriction = restrictions[order.command];
   if (restriction === undefined) return null;
-  const lifting: WaitingOrder__Output[] = [];
+  const lifting: WaitingOrder[] = [];
   try {
     for await (const other of waitingOrdersOf(connection, [restriction.liftedBy]))
       if (lapseCausedBy(order, other.order, []) !== null) lifting.push(other.waiting);
@@ -42,8 +42,8 @@ export async function fetchLiftingAdvice(connection: Connection, order: Order): 
 /** Only one order is described in full, because the detail of an `RpcError` is cut after 600 characters. */
 function adviceOn(
   { name }: Restriction,
-  { leafIndex, signer, approvers, approvedBy }: WaitingOrder__Output,
-  others: readonly WaitingOrder__Output[],
+  { leafIndex, signer, approvers, approvedBy }: WaitingOrder,
+  others: readonly WaitingOrder[],
 ): string {
   // A person who has approved an order can still reject it.
   const rejecters = [...approvers, ...approvedBy];

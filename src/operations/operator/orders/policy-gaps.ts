@@ -4,15 +4,14 @@ import { max } from '#base/time/arithmetic.js';
 import type { AuditPolicy } from '#state-machine/model.js';
 import type { PolicyChange } from '#state-machine/policy.js';
 import type { DurNs } from '#base/time/types.js';
-import { auditPolicyFromProto } from '#platform/wire/mapping/common.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { lookUpDevice } from '../../cluster-client/device-lookup.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { formatNs } from '#base/time/duration-text.js';
 import { formatSpan } from '../time-text.js';
-import { fetchClients, enumLabel } from '../../cluster-client/answers.js';
+import { fetchClients, auditPolicyOf } from '../../cluster-client/answers.js';
 import { fetchClockBounds } from '../../cluster-client/clocks.js';
+import type { Client } from '../../cluster-client/messages.js';
 
 /** @throws CliError usage for a change that would stop TSAs or most clocks */
 export async function requireHarmless(
@@ -25,7 +24,7 @@ export async function requireHarmless(
     const present = await fetchAuditPolicy(connected);
     requireNoGaps('TSAs', { ...present, ...audit }, present.interval);
     for (const { device, policy, ownPolicy } of clients) {
-      const own = auditPolicyFromProto(device, policy);
+      const own = auditPolicyOf(policy);
       const kept = exceptionsIn(own, ownPolicy);
       requireNoGaps(device, { ...present, ...audit, ...kept }, own.interval);
     }
@@ -59,7 +58,7 @@ export async function requireHarmlessFor(
 ): Promise<void> {
   const policy = { ...(await fetchAuditPolicy(connected)), ...differs };
   const client = device === null ? null : await lookUpDevice(connected, device);
-  const followed = client === null ? policy : auditPolicyFromProto('policy', client.policy);
+  const followed = client === null ? policy : auditPolicyOf(client.policy);
   // A TSA that is audited by token has no lease that could run out.
   if (client?.tokenAudit == null) requireNoGaps(device ?? 'this TSA', policy, followed.interval);
   const offset = client === null ? null : offsetOf(client);
@@ -76,13 +75,13 @@ const offsetOf = ({
   lastVerdict,
   lastLowNs,
   lastHighNs,
-}: Pick<Client__Output, 'lastVerdict' | 'lastLowNs' | 'lastHighNs'>): bigint | null =>
-  enumLabel(lastVerdict) === 'pass' ? widest([-BigInt(lastLowNs), BigInt(lastHighNs)]) : null;
+}: Pick<Client, 'lastVerdict' | 'lastLowNs' | 'lastHighNs'>): bigint | null =>
+  lastVerdict === 'pass' ? widest([-lastLowNs, lastHighNs]) : null;
 
 /** The audit policy for devices without exceptions. */
 async function fetchAuditPolicy({ connection }: ClusterAccess): Promise<AuditPolicy> {
   const { value } = await connection.call('GetPolicy', {});
-  return auditPolicyFromProto('audit', value.audit);
+  return auditPolicyOf(value.audit);
 }
 
 /**
@@ -154,8 +153,8 @@ export async function stopLimitWarningAfter(
 ): Promise<string | null> {
   if (taaStop === undefined && audit.limit === undefined) return null;
   const { value } = await connection.call('GetPolicy', {});
-  const limit = audit.limit ?? auditPolicyFromProto('audit', value.audit).limit;
-  return stopLimitWarning(taaStop ?? BigInt(value.taaStopNs), limit);
+  const limit = audit.limit ?? auditPolicyOf(value.audit).limit;
+  return stopLimitWarning(taaStop ?? value.taaStopNs, limit);
 }
 
 /**

@@ -3,7 +3,6 @@
 import type { Approval } from '#state-machine/model.js';
 import {
   isGroup,
-  isLength,
   plainKeys,
   policyEntries,
   protoNameOf,
@@ -12,10 +11,10 @@ import {
 } from '#state-machine/policy.js';
 import type { PolicyKey } from '#state-machine/policy-keys.js';
 import { formatNs } from '#base/time/duration-text.js';
-import { auditPolicyFromProto } from '#platform/wire/mapping/common.js';
-import type { GetPolicyResponse__Output as PolicyMessage } from '#platform/wire/gen/taa/v1/GetPolicyResponse.js';
 import { formatSpan } from '../time-text.js';
 import type { OrderChange } from './changes.js';
+import type { Answer } from '../../cluster-client/messages.js';
+import { auditPolicyOf } from '../../cluster-client/answers.js';
 
 const signaturesText = ({ signatures, roles }: { signatures: number; roles: readonly string[] }): string =>
   signatures === 1 ? '1' : `${signatures}, approved by ${roles.join(', ')}`;
@@ -37,22 +36,21 @@ function valueText({ type }: PolicyKey, value: unknown): string {
 }
 
 /** The values in force, in the shape of a policy. */
-function valuesOf(message: PolicyMessage): Readonly<Record<keyof PolicyChange, unknown>> {
-  const plain = plainKeys.map(([name, key]) => {
-    const value = message[protoNameOf(name)];
-    return [name, isLength(key) ? BigInt(value as string) : value];
-  });
+function valuesOf(message: Answer<'GetPolicy'>): Readonly<Record<keyof PolicyChange, unknown>> {
+  const plain = plainKeys.map(([name]) => [name, message[protoNameOf(name)]]);
   return {
     ...(Object.fromEntries(plain) as Record<PlainName, unknown>),
-    audit: message.audit === null ? {} : auditPolicyFromProto('audit', message.audit),
-    tokenAudit: { maxTokens: message.maxTokens, maxDelay: BigInt(message.tokenMaxDelayNs) },
+    audit: message.audit === null ? {} : auditPolicyOf(message.audit),
+    tokenAudit: { maxTokens: message.maxTokens, maxDelay: message.tokenMaxDelayNs },
     approvals: Object.fromEntries(message.approvals.map((approval) => [approval.orders, approval])),
     drillDays: Object.fromEntries(message.drillDays.map(({ drill, days }) => [drill, days])),
   };
 }
 
 /** The rows of `policy show`, apart from the version and the audit policy, which devices have too. */
-export function policyRows(message: PolicyMessage): readonly (readonly [name: string, value: string])[] {
+export function policyRows(
+  message: Answer<'GetPolicy'>,
+): readonly (readonly [name: string, value: string])[] {
   const values = valuesOf(message);
   return policyEntries.flatMap(([name, entry]): (readonly [string, string])[] => {
     const value = values[name];
@@ -61,7 +59,7 @@ export function policyRows(message: PolicyMessage): readonly (readonly [name: st
     if (name === 'drillDays')
       return message.drillDays.map(({ drill, days }) => [`drill ${drill}`, `every ${days} days`]);
     if (name === 'tokenAudit' && message.maxTokens !== 0) {
-      const delay = formatNs(BigInt(message.tokenMaxDelayNs));
+      const delay = formatNs(message.tokenMaxDelayNs);
       return [['audits by token', `at most ${message.maxTokens} tokens, maximum delay ${delay}`]];
     }
     if (isGroup(entry) || value === 0 || value === 0n) return [];
@@ -74,7 +72,7 @@ export function policyRows(message: PolicyMessage): readonly (readonly [name: st
 /** What stands before the name of a key in a group, where that is not the name of the group. */
 const prefixes: Readonly<Record<string, string>> = { audit: '', approvals: 'signatures: ' };
 
-export function policyChanges(now: PolicyMessage, change: PolicyChange): readonly OrderChange[] {
+export function policyChanges(now: Answer<'GetPolicy'>, change: PolicyChange): readonly OrderChange[] {
   const values = valuesOf(now);
   const changed = (what: string, key: PolicyKey, before: unknown, after: unknown): OrderChange[] => {
     if (after === undefined) return [];

@@ -77,9 +77,7 @@ async function signerKeyOf(connection: Connection, signed: SignedOrder): Promise
       ? [{ node: answer.node, spki: answer.value.people.find(({ name }) => name === signed.signer)?.spki }]
       : [],
   );
-  const other = keys.find(
-    ({ spki }) => spki === undefined || !isSignedBy(signed, new Uint8Array(spki), nodeVerifier),
-  );
+  const other = keys.find(({ spki }) => spki === undefined || !isSignedBy(signed, spki, nodeVerifier));
   const [first] = keys;
   if (first?.spki !== undefined && other === undefined) return fingerprintOf(first.spki);
   throw new CliError(
@@ -129,5 +127,5 @@ export async function noticeDeadlineOf(
   if ((order.command !== 'suspendService' && order.command !== 'terminateService') || order.from === null)
     return null;
   const { suspensionNoticeNs, terminationNoticeNs } = (await connection.call('GetPolicy', {})).value;
-  return order.from - BigInt(order.command === 'suspendService' ? suspensionNoticeNs : terminationNoticeNs);
+  return order.from - (order.command === 'suspendService' ? suspensionNoticeNs : terminationNoticeNs);
 }

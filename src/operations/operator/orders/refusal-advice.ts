@@ -3,18 +3,18 @@
  * version, so they cannot mention a command that came later, such as `taactl client retire`.
  */
 
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { RpcError } from '#platform/wire/rpc-error.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
+import type { Client } from '../../cluster-client/messages.js';
 
 /** The error with better advice, if it is a refusal for which there is some. */
-export function withAdvice(error: RpcError, order: Order, client?: Client__Output): RpcError {
+export function withAdvice(error: RpcError, order: Order, client?: Client): RpcError {
   const advice = error.refusal === null ? null : adviceOn(error.refusal, order, client);
   return advice === null ? error : error.withDetail(`${error.refusal}: ${advice}`);
 }
 
-function adviceOn(code: string, order: Order, client: Client__Output | undefined): string | null {
+function adviceOn(code: string, order: Order, client: Client | undefined): string | null {
   const name = client === undefined ? 'DEVICE' : nameOf(client);
   const retire = `taactl client retire ${name} --reason TEXT`;
   switch (code) {

@@ -5,12 +5,12 @@ import { nodeVerifier } from '#base/crypto.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { formatIdentity } from '#evidence/identity.js';
 import { isIssuedUnder, rootKeyHash, trustedRoots } from '#evidence/roots.js';
-import type { GetGenesisResponse__Output } from '#platform/wire/gen/taa/v1/GetGenesisResponse.js';
 import type { ClusterAccess, Connection } from '../../cluster-client/connection.js';
 import { readCertificateFile } from '../../cluster-client/credentials.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import type { Fields } from './text.js';
 import { fetchCurrentStatus } from '../../cluster-client/answers.js';
+import type { Answer } from '../../cluster-client/messages.js';
 
 /** So many names are printed in one list. */
 const MAX_NAMED = 200;
@@ -18,8 +18,8 @@ const MAX_NAMED = 200;
 const isUnder = (chain: readonly Uint8Array[], roots: readonly Uint8Array[]): boolean =>
   isIssuedUnder(chain, roots, Date.now() / 1000, nodeVerifier);
 
-const trustedRootsIn = ({ genesis, distrustedRoots }: GetGenesisResponse__Output): readonly Uint8Array[] =>
-  trustedRoots(verifyGenesis(new Uint8Array(genesis), nodeVerifier).genesis.trustAnchors, distrustedRoots);
+const trustedRootsIn = ({ genesis, distrustedRoots }: Answer<'GetGenesis'>): readonly Uint8Array[] =>
+  trustedRoots(verifyGenesis(genesis, nodeVerifier).genesis.trustAnchors, distrustedRoots);
 
 /**
  * An order registers only the key of a certificate, so the root that vouches for that key is checked here.

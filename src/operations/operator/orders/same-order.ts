@@ -3,9 +3,9 @@
 import { equalBytes } from '#base/bytes.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { CliError } from '../../cluster-client/errors.js';
+import type { WaitingOrder } from '../../cluster-client/messages.js';
 import { statementOf, type Order } from '#state-machine/orders/index.js';
 import { taiNs } from '#base/time/types.js';
-import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import type { Details } from '../submit-order.js';
 import { fetchAttachment, fetchProposal } from './proposal.js';
 
@@ -24,7 +24,7 @@ export async function findSameWaitingOrder(
   connection: Connection,
   order: Order,
   details: Details | null,
-): Promise<WaitingOrder__Output | null> {
+): Promise<WaitingOrder | null> {
   const contents = contentsOf(connection.cluster, order);
   for await (const { waiting, order: other } of waitingOrdersOf(connection, [order.command])) {
     if (!equalBytes(contentsOf(connection.cluster, other), contents)) continue;
@@ -42,7 +42,7 @@ function skipUnverified(error: unknown): undefined {
 export async function* waitingOrdersOf(
   connection: Connection,
   commands: readonly string[],
-): AsyncGenerator<{ readonly waiting: WaitingOrder__Output; readonly order: Order }> {
+): AsyncGenerator<{ readonly waiting: WaitingOrder; readonly order: Order }> {
   const listed = await connection.call('ListWaitingOrders', {});
   for (const waiting of listed.value.orders) {
     if (!commands.includes(waiting.command)) continue;

@@ -1,23 +1,23 @@
 /** Whom an order is about, by the names that people know. The order itself has only a device's opaque id. */
 
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Order } from '#state-machine/orders/index.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
+import type { Client } from '../../cluster-client/messages.js';
 import type { Fields } from './text.js';
 
 export interface Target {
   /** For example `tsa-1 (subscriber acme)` or `site osaka`. */
   readonly text: string;
   /** Present if the target is one registered device. */
-  readonly client?: Client__Output;
+  readonly client?: Client;
 }
 
-export const deviceLabel = (device: Pick<Client__Output, 'identity' | 'subscriber'>): string =>
+export const deviceLabel = (device: Pick<Client, 'identity' | 'subscriber'>): string =>
   `${nameOf(device)} (subscriber ${device.subscriber})`;
 
-export const deviceTarget = (client: Client__Output): Target => ({ text: deviceLabel(client), client });
+export const deviceTarget = (client: Client): Target => ({ text: deviceLabel(client), client });
 
 export const targetFields = (target: Target | null): Fields =>
   target === null ? [] : [['target', target.text]];

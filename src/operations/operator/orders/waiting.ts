@@ -1,13 +1,13 @@
 /** How many signatures a waiting order lacks, and until when it waits. */
 
 import { taiNs } from '#base/time/types.js';
-import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import { utc } from '../time-text.js';
+import type { WaitingOrder } from '../../cluster-client/messages.js';
 
-export const missingSignatures = ({ signatures, approvedBy }: WaitingOrder__Output): number =>
+export const missingSignatures = ({ signatures, approvedBy }: WaitingOrder): number =>
   Math.max(0, signatures - 1 - approvedBy.length);
 
-export function missingSignaturesText(waiting: WaitingOrder__Output): string {
+export function missingSignaturesText(waiting: WaitingOrder): string {
   const missing = missingSignatures(waiting);
   return `${missing} more ${missing === 1 ? 'signature' : 'signatures'}: taactl approval show ${waiting.leafIndex}`;
 }

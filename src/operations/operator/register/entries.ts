@@ -4,12 +4,14 @@ import { drillDaysIn, type DrillDays } from '#state-machine/register/drills.js';
 import { type Entry, outcomes, readers, LAST_DAY } from '#state-machine/register/entry.js';
 import { entryKindNames } from '#state-machine/register/kinds.js';
 import { decodeTexts } from '#state-machine/register/texts.js';
-import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes, usageError, notFoundError } from '../../cluster-client/errors.js';
+import type { Answer } from '../../cluster-client/messages.js';
 import { dayText, readDay } from '#platform/files/written-day.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
+
+type RegisterEntry = Answer<'ListEntries'>['entries'][number];
 
 export interface EntryWithTexts extends Entry {
   readonly title: string;
@@ -28,11 +30,9 @@ export const today = (): number => Math.floor(Date.now() / 86_400_000);
 
 const orNull = <T extends string | number>(value: T): T | null =>
   value === '' || value === 0 || value === '0' ? null : value;
-const numberOrNull = (value: string): number | null => (value === '0' ? null : Number(value));
-const instantOrNull = (value: string): bigint | null => (value === '0' ? null : BigInt(value));
 
 /** @throws CliError for an entry that only a newer program understands */
-function entryFromProto(entry: RegisterEntry__Output): EntryWithTexts {
+function readEntry(entry: RegisterEntry): EntryWithTexts {
   const kind = entryKindNames.find((name) => name === entry.kind);
   const reader = readers.find((name) => name === entry.readers);
   if (kind === undefined || reader === undefined)
@@ -45,21 +45,21 @@ function entryFromProto(entry: RegisterEntry__Output): EntryWithTexts {
     number: Number(entry.number),
     kind,
     stage: entry.stage,
-    of: numberOrNull(entry.of),
+    of: Number(entry.of) || null,
     sites: entry.sites,
     subscribers: entry.subscribers,
     responsible: orNull(entry.responsible),
     from: orNull(entry.fromDay),
     until: orNull(entry.untilDay),
     due: orNull(entry.dueDay),
-    since: instantOrNull(entry.sinceTaiNs),
-    expected: instantOrNull(entry.expectedTaiNs),
+    since: entry.sinceTaiNs || null,
+    expected: entry.expectedTaiNs || null,
     readers: reader,
-    documents: entry.documents.map(({ hash }) => new Uint8Array(hash)),
-    texts: entry.texts.length === 0 ? null : new Uint8Array(entry.texts),
+    documents: entry.documents.map(({ hash }) => hash),
+    texts: entry.texts.length === 0 ? null : entry.texts,
     opened: Number(entry.openedLeaf),
     changed: Number(entry.changedLeaf),
-    closed: instantOrNull(entry.closedTaiNs),
+    closed: entry.closedTaiNs || null,
     outcome: outcomes.find((name) => name === entry.outcome) ?? null,
     title: entry.title,
     people: entry.people,
@@ -77,8 +77,8 @@ const ENTRIES_PER_CALL = 256;
 export async function listEntries(
   connection: ClusterAccess['connection'],
   options: { readonly withoutTexts?: boolean } = {},
-): Promise<readonly RegisterEntry__Output[]> {
-  const listed: RegisterEntry__Output[] = [];
+): Promise<readonly RegisterEntry[]> {
+  const listed: RegisterEntry[] = [];
   for (let start = 1; start > 0;) {
     const { entries, next } = (
       await connection.call('ListEntries', { ...options, start, count: ENTRIES_PER_CALL })
@@ -93,7 +93,7 @@ export async function listEntries(
 
 export const fetchEntries = async (
   ...args: Parameters<typeof listEntries>
-): Promise<readonly EntryWithTexts[]> => (await listEntries(...args)).map(entryFromProto);
+): Promise<readonly EntryWithTexts[]> => (await listEntries(...args)).map(readEntry);
 
 /**
  * Fetches texts that this node still lacks from another node. Call it before rewriting the texts, or they would be replaced by empty ones.
@@ -131,7 +131,7 @@ export async function findEntry(
   number: number,
 ): Promise<EntryWithTexts | null> {
   const { value } = await connection.call('ListEntries', { start: number, count: 1 });
-  const [found] = value.entries.map(entryFromProto);
+  const [found] = value.entries.map(readEntry);
   return found?.number === number ? found : null;
 }
 

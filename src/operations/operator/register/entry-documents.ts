@@ -5,6 +5,7 @@ import { MAX_FILES } from '#state-machine/register/entry.js';
 import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '#state-machine/register/texts.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { usageError, CliError, exitCodes, notFoundError } from '../../cluster-client/errors.js';
+import type { Answer } from '../../cluster-client/messages.js';
 import { basename } from 'node:path';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
@@ -14,7 +15,8 @@ import {
   MAX_KINDS_PER_FILE,
 } from '#state-machine/register/implausible-files.js';
 import type { EntryKind } from '#state-machine/register/kinds.js';
-import type { StoredDocument__Output } from '#platform/wire/gen/taa/v1/StoredDocument.js';
+
+type StoredDocument = Answer<'ListDocuments'>['documents'][number];
 
 /** A document on disk. Its contents are not kept in memory, because a list may name gigabytes. */
 export interface DocumentFile {
@@ -112,9 +114,7 @@ export function downloadNameOf({ hash, name }: { readonly hash: Uint8Array; read
   return safe === '' ? `${hexOf(hash).slice(0, 16)}.bin` : safe;
 }
 
-export async function listDocuments({
-  connection,
-}: ClusterAccess): Promise<readonly StoredDocument__Output[]> {
+export async function listDocuments({ connection }: ClusterAccess): Promise<readonly StoredDocument[]> {
   return (await connection.call('ListDocuments', {})).value.documents;
 }
 
@@ -125,7 +125,7 @@ export async function listDocuments({
 export async function lookUpDocument(
   connected: ClusterAccess,
   text: string,
-): Promise<Pick<StoredDocument__Output, 'hash' | 'name'>> {
+): Promise<Pick<StoredDocument, 'hash' | 'name'>> {
   const wanted = text.trim().toLowerCase();
   if (!/^[0-9a-f]{4,64}$/.test(wanted)) throw usageError('HASH must have at least 4 hexadecimal digits');
   const found = (await listDocuments(connected)).filter((each) => hexOf(each.hash).startsWith(wanted));

@@ -2,10 +2,10 @@
 
 import { expiryKinds, type Expiry } from '#state-machine/expiry/expiry.js';
 import { warningsOf, type ExpiryWarning } from '#state-machine/expiry/texts.js';
-import type { Expiry__Output } from '#platform/wire/gen/taa/v1/Expiry.js';
 import type { Connection } from '../../cluster-client/connection.js';
+import type { Answer } from '../../cluster-client/messages.js';
 
-export const expiriesFromProto = (entries: readonly Expiry__Output[]): readonly Expiry[] =>
+export const expiriesOf = (entries: Answer<'ListExpiries'>['expiries']): readonly Expiry[] =>
   entries.flatMap((entry) => {
     const kind = expiryKinds.find((known) => known === entry.kind);
     if (kind === undefined) return [];
@@ -15,14 +15,14 @@ export const expiriesFromProto = (entries: readonly Expiry__Output[]): readonly 
       source: entry.source === 'log' || entry.source === 'node' ? entry.source : 'none',
       until: Number(entry.until),
       renewedUntil: Number(entry.renewedUntil),
-      key: new Uint8Array(entry.key),
+      key: entry.key,
       keySince: Number(entry.keySince),
       leaf: Number(entry.leaf),
     };
   });
 
 export async function fetchExpiries(connection: Connection, dueOnly = false): Promise<readonly Expiry[]> {
-  return expiriesFromProto((await connection.call('ListExpiries', { dueOnly })).value.expiries);
+  return expiriesOf((await connection.call('ListExpiries', { dueOnly })).value.expiries);
 }
 
 export const fetchExpiryWarnings = async (connection: Connection): Promise<readonly ExpiryWarning[]> =>
@@ -31,5 +31,5 @@ export const fetchExpiryWarnings = async (connection: Connection): Promise<reado
 /** The list after every node has recorded what it knows. */
 export async function fetchFreshExpiries(connection: Connection): Promise<readonly Expiry[]> {
   await connection.callAll('ListExpiries', { refresh: true, dueOnly: true });
-  return expiriesFromProto((await connection.call('ListExpiries', {})).value.expiries);
+  return expiriesOf((await connection.call('ListExpiries', {})).value.expiries);
 }

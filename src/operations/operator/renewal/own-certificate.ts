@@ -66,7 +66,7 @@ export class OwnCertificate {
   async refresh(connection: Connection): Promise<void> {
     const fetch = async (): Promise<Uint8Array> => {
       const answer = await connection.call('GetOwnCertificate', {}, DEADLINE_MS).catch(() => null);
-      return new Uint8Array(answer?.value.certificate ?? []);
+      return answer?.value.certificate ?? new Uint8Array(0);
     };
     const { chain, trustAnchors } = this.#credentials.tls;
     const newest = connection.hasAnswered ? await fetch() : new Uint8Array(0);

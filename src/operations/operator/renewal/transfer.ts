@@ -173,7 +173,7 @@ async function orderIssuing(
   }
 }
 
-const approvalCommand = (leaf: string, statement: Uint8Array): string =>
+const approvalCommand = (leaf: bigint, statement: Uint8Array): string =>
   `taactl approval approve ${leaf} --sha256 ${hexOf(sha256(statement))}`;
 
 /** The command that approves the waiting order for this certificate; null if none waits. */

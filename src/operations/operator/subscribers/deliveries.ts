@@ -1,18 +1,16 @@
 /** Whether notices reach subscribers: what is queued for each contact, what never arrived, and the result of a test e-mail. */
 
 import type { Contact } from '#state-machine/subscribers/details.js';
-import type { ListNoticesResponse__Output } from '#platform/wire/gen/taa/v1/ListNoticesResponse.js';
-import type { NodeStatus__Output } from '#platform/wire/gen/taa/v1/NodeStatus.js';
-import type { TestMailResponse__Output } from '#platform/wire/gen/taa/v1/TestMailResponse.js';
 import type { RpcError } from '#platform/wire/rpc-error.js';
 import type { NodeAnswer } from '../../cluster-client/answers.js';
 import { isDenied } from '../../cluster-client/errors.js';
+import type { Answer, Status } from '../../cluster-client/messages.js';
 
-type Result = Readonly<Record<'notice' | 'outcome' | 'reply', string>>;
+type Result = Readonly<{ notice: bigint; outcome: string; reply: string }>;
 
 export type ContactState = Readonly<Record<keyof Contact, string>> & {
   /** Newest first. */
-  readonly waiting: readonly string[];
+  readonly waiting: readonly bigint[];
   /** The newest result on record; null if there is none since the contacts were set. */
   readonly last: Result | null;
 };
@@ -22,8 +20,8 @@ export type Undelivered = Result & Readonly<Record<'isWaiting' | 'canResend', bo
 
 export const contactStates = (
   contacts: readonly Contact[],
-  waitingAt: (contact: number) => readonly string[],
-  { deliveries }: ListNoticesResponse__Output,
+  waitingAt: (contact: number) => readonly bigint[],
+  { deliveries }: Answer<'ListNotices'>,
 ): readonly ContactState[] =>
   contacts.map(({ way, address }, i) => {
     const found = deliveries?.latest.find(({ contact }) => contact === i);
@@ -33,7 +31,7 @@ export const contactStates = (
   });
 
 export const undeliveredNotices = (
-  { notices, deliveries }: ListNoticesResponse__Output,
+  { notices, deliveries }: Answer<'ListNotices'>,
   contacts: readonly ContactState[],
 ): readonly Undelivered[] =>
   deliveries?.undelivered.map(({ notice, outcome, reply }) => ({
@@ -44,7 +42,7 @@ export const undeliveredNotices = (
     canResend: outcome !== 'lapsed' && notices.some((owed) => owed.notice === notice),
   })) ?? [];
 
-export type MailTestRow = Readonly<TestMailResponse__Output> & {
+export type MailTestRow = Readonly<Answer<'TestMail'>> & {
   readonly node: string;
   readonly result: 'accepted' | 'failed' | 'not tested' | 'not needed';
 };
@@ -53,8 +51,8 @@ const nothing = { server: '', recipient: '', reply: '', problem: '', warnings: [
 
 /** @throws RpcError if the caller's role may not test */
 export function mailTestRows(
-  members: readonly Pick<NodeStatus__Output, 'node' | 'kind'>[],
-  answers: readonly NodeAnswer<TestMailResponse__Output>[],
+  members: readonly Pick<Status['nodes'][number], 'node' | 'kind'>[],
+  answers: readonly NodeAnswer<Answer<'TestMail'>>[],
 ): readonly MailTestRow[] {
   const names = new Set([...members, ...answers].map(({ node }) => node));
   return [...names].map((node) => {

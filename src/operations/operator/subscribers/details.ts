@@ -8,13 +8,15 @@ import {
   type SubscriberDetails,
   encodeDetails,
 } from '#state-machine/subscribers/details.js';
-import type { Subscriber__Output } from '#platform/wire/gen/taa/v1/Subscriber.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { domainToASCII } from 'node:url';
 import type { Order } from '#state-machine/orders/index.js';
 import type { Details } from '../submit-order.js';
 import { fetchCurrentStatus } from '../../cluster-client/answers.js';
+import type { Answer } from '../../cluster-client/messages.js';
+
+type Subscriber = Answer<'ListSubscribers'>['subscribers'][number];
 
 /** How many notices are searched for undelivered ones. */
 export const MAX_NOTICES_SEARCHED = 1_000;
@@ -26,12 +28,10 @@ export async function fetchSubscriberDetails(
 ): Promise<SubscriberDetails | null> {
   if (hash.length === 0) return null;
   const { value } = await connection.call('GetBody', { hash });
-  return decodeDetails(new Uint8Array(value.body));
+  return decodeDetails(value.body);
 }
 
-export async function fetchSubscribers({
-  connection,
-}: ClusterAccess): Promise<readonly Subscriber__Output[]> {
+export async function fetchSubscribers({ connection }: ClusterAccess): Promise<readonly Subscriber[]> {
   return (await connection.call('ListSubscribers', {})).value.subscribers;
 }
 
@@ -43,7 +43,7 @@ export async function fetchSubscribers({
 async function resendFrom(
   { connection }: ClusterAccess,
   again: number,
-  known: Subscriber__Output | undefined,
+  known: Subscriber | undefined,
 ): Promise<number> {
   const { logSize } = await fetchCurrentStatus(connection);
   if (again > Number(logSize))
@@ -105,7 +105,7 @@ export async function prepareSubscriberChange(
   const order: Order = {
     command: 'setSubscriber',
     subscriber,
-    replaces: hash.length === 0 ? null : new Uint8Array(hash),
+    replaces: hash.length === 0 ? null : hash,
     details: details?.hash ?? null,
     again: again === null ? null : await resendFrom(connected, again, known),
   };

@@ -52,7 +52,7 @@ export async function restoreDrill(
     throw usageError('give one --keys-passphrase-file for all --keys and --safe, or one for each');
   if (safes.length > 0 && passphraseFiles.length === 0)
     throw usageError('--safe needs --keys-passphrase-file');
-  const genesisBytes = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
+  const genesisBytes = (await connection.call('GetGenesis', {})).value.genesis;
   const genesis = verifyGenesis(genesisBytes, nodeVerifier);
   const verified = given.stateFile === undefined ? undefined : readStateFile(given.stateFile, genesis.hash);
   const hold = async (context: DrillContext): Promise<void> => {

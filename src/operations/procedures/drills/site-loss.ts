@@ -5,11 +5,11 @@
 
 import type { Connection, ClusterAccess } from '../../cluster-client/connection.js';
 import { readCertificateRecord } from '#evidence/log/audit-records.js';
-import type { GetStatusResponse__Output as Status } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { resolveSites, fetchKnownNames } from '../../operator/register/entry-names.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import { findRecords } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
+import type { Status } from '../../cluster-client/messages.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 
 /** A site that is cut off does not refuse connections, so calls to it must time out. */

@@ -12,10 +12,10 @@ import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import { findRecords } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
+import type { Client } from '../../cluster-client/messages.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 
 const reason = DRILL_REASON;
 
@@ -49,7 +49,7 @@ const stopMethods = (device: string): readonly StopMethod[] => [
   },
 ];
 
-export function stopDrill(connected: ClusterAccess, client: Client__Output, withinMs: number): Drill {
+export function stopDrill(connected: ClusterAccess, client: Client, withinMs: number): Drill {
   if (connected.credentials.identity.role !== 'admin')
     throw new CliError(exitCodes.denied, 'DRILL_REFUSED', 'only an admin could release the device again');
   const { device, stopped, tokenAudit, checks } = client;

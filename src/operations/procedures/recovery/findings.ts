@@ -8,8 +8,6 @@ import type { Connection } from '../../cluster-client/connection.js';
 import { EVERYBODY } from '#state-machine/register/entry.js';
 import { taiNs, type TaiNs, NS_PER_S } from '#base/time/types.js';
 import type { People } from '#evidence/members/people.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { fetchRecord } from '../../operator/orders/proposal.js';
 import { fetchEntries } from '../../operator/register/entries.js';
 import { listDoubts } from '../../cluster-client/doubts.js';
@@ -24,6 +22,7 @@ import { fetchPeople } from '../../operator/orders/approvers.js';
 import { utc } from '../../operator/time-text.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
+import type { Client, Status } from '../../cluster-client/messages.js';
 import { commonOf } from '#state-machine/records/index.js';
 
 export interface DeviceFindings {
@@ -183,12 +182,12 @@ async function queryNodes(connection: Connection) {
   };
 }
 
-const knowsHolds = ({ node, nodes, impairments }: GetStatusResponse__Output): boolean =>
+const knowsHolds = ({ node, nodes, impairments }: Status): boolean =>
   !impairments.includes('CATCHING_UP') && nodes.some((member) => member.node === node && member.inForce);
 
 function deviceIn(
-  client: Client__Output,
-  reports: readonly Client__Output[],
+  client: Client,
+  reports: readonly Client[],
 ): Omit<DeviceFindings, 'storedStop' | 'lostAudits' | 'waitingRelease'> {
   const hasHoldStop = client.stopped && client.stopReason === HOLD_REASON;
   const lost = reports.find(({ reportedStop }) => reportedStop?.lost === true)?.reportedStop ?? null;
@@ -202,7 +201,7 @@ function deviceIn(
     stop: client.stopped && !hasHoldStop ? client.stopReason : null,
     hasHoldStop,
     report: lost !== null ? 'lostStop' : reports.length === 0 ? 'notHeard' : 'noLostStop',
-    lostStop: lost && { order: lost.order, reason: lost.reason },
+    lostStop: lost && { order: String(lost.order), reason: lost.reason },
   };
 }
 
@@ -217,8 +216,9 @@ export async function waitingReleases(
     if (command !== ending) continue;
     const { statement = new Uint8Array(0) } = commonOf(await fetchRecord(connection, Number(leafIndex)));
     const { order } = decodeOrderStatement(statement);
-    if (order.command === 'releaseClient') releases.set(order.device, leafIndex);
-    if (order.command === 'releaseHeld') for (const device of order.devices) releases.set(device, leafIndex);
+    if (order.command === 'releaseClient') releases.set(order.device, String(leafIndex));
+    if (order.command === 'releaseHeld')
+      for (const device of order.devices) releases.set(device, String(leafIndex));
   }
   return releases;
 }

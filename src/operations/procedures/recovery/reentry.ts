@@ -9,12 +9,12 @@ import type { ClusterAccess, Connection } from '../../cluster-client/connection.
 import { listDoubts } from '../../cluster-client/doubts.js';
 import { findRecords } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
+import type { Client } from '../../cluster-client/messages.js';
 import { signAndSubmit, type CommittedOrder } from '../../operator/submit-order.js';
 import { utc } from '../../operator/time-text.js';
 import type { TaiNs } from '#base/time/types.js';
 import { isAboutKey } from '#evidence/doubts/doubt.js';
 import { unitCertificatesIn } from '#evidence/moment/units.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchDoubtsInLog } from '../doubts.js';
 import { planReport, submitSteps } from '../key-compromise.js';
 import { keyReportIn, type KeptEvidence } from './kept-files.js';
@@ -50,14 +50,14 @@ async function knownFromLog(connection: Connection): Promise<Known> {
 async function knownFromState(
   connection: Connection,
   { compromisedKeys, issuingKeys }: NonNullable<SurvivingState['state']>,
-  clients: readonly Client__Output[],
+  clients: readonly Client[],
 ): Promise<Known> {
   const log = openLog(connection);
   const doubts = (await listDoubts(connection))?.doubts ?? [];
-  const usedKeys: Uint8Array[] = Object.values(issuingKeys).map((spki) => new Uint8Array(spki));
+  const usedKeys: Uint8Array[] = Object.values(issuingKeys);
   for (const { units } of clients.filter((client) => client.units.length > 0))
-    usedKeys.push(...unitCertificatesIn(await bodyOf(log, new Uint8Array(units))).map(({ spki }) => spki));
-  const keys = compromisedKeys.map((key) => ({ key: new Uint8Array(key), since: null }));
+    usedKeys.push(...unitCertificatesIn(await bodyOf(log, units)).map(({ spki }) => spki));
+  const keys = compromisedKeys.map((key) => ({ key, since: null }));
   return { doubts, keys, usedKeys, nodes: Object.keys(issuingKeys) };
 }
 
@@ -69,7 +69,7 @@ async function knownFromState(
 export async function planReentries(
   connection: Connection,
   evidence: KeptEvidence,
-  clients: readonly Client__Output[],
+  clients: readonly Client[],
   version: number,
   state: SurvivingState['state'],
 ): Promise<readonly Reentry[]> {
@@ -78,9 +78,7 @@ export async function planReentries(
     ? knownFromLog(connection)
     : knownFromState(connection, state, clients));
   // A doubts file names a key only by its hash.
-  const named = [...evidence.keys, ...clients.flatMap((client) => client.keys)].map(
-    ({ spki }) => new Uint8Array(spki),
-  );
+  const named = [...evidence.keys, ...clients.flatMap((client) => client.keys)].map(({ spki }) => spki);
   const byHash = new Map([...named, ...known.usedKeys].map((spki) => [fingerprintOf(spki), spki]));
   const clocks = new Set([...clients.map(({ device }) => device), ...known.nodes]);
   return lostReports(evidence, known).map((report): Reentry => {

@@ -12,9 +12,9 @@ import { recordAs } from '#state-machine/records/index.js';
 import { HOLD_REASON } from '#state-machine/recovery/hold.js';
 import { readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { comparing, leafAt, noteUncompared, type KeptEvidence } from './kept-files.js';
 import type { Log } from '../../cluster-client/log/log.js';
+import type { Client } from '../../cluster-client/messages.js';
 
 /** A stop that a store holds and the log lacks. */
 export interface StoredStop {
@@ -33,14 +33,14 @@ export interface StoredStops {
   readonly hasAny: boolean;
 }
 
-type Client = Pick<Client__Output, 'device' | 'stopped' | 'stopOrder' | 'stopReason'>;
+type StoppedClient = Pick<Client, 'device' | 'stopped' | 'stopOrder' | 'stopReason'>;
 
 /** @param evidence its stop files are read, and those that cannot be compared are noted in it */
 export async function lostStoredStops(
   cluster: Log,
   evidence: KeptEvidence,
   clusterId: string,
-  clients: readonly Client[],
+  clients: readonly StoppedClient[],
 ): Promise<StoredStops> {
   const log = comparing(await cluster.size(), cluster);
   const byDevice = new Map<string, StoredStop>();
@@ -86,7 +86,7 @@ async function isOnRecord(
   log: Log,
   { order, reason }: Stop,
   devices: ReadonlySet<string> | null,
-  clients: readonly Client[],
+  clients: readonly StoppedClient[],
 ): Promise<boolean> {
   const isIt = (device = '', itsReason = ''): boolean =>
     itsReason === reason && (devices?.has(device) ?? true);

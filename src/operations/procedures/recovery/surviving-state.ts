@@ -7,13 +7,14 @@ import type { CborMap } from '#base/cbor.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { findRecords, nullIfCatchingUp, type Log } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
+import type { Answer } from '../../cluster-client/messages.js';
 import { strictFieldsOf } from '#state-machine/records/index.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { decodeRecoveryOrder, orderedAt } from '#evidence/members/recovery.js';
-import type { GetRecoveryStateResponse__Output } from '#platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
-import type { PastRecovery__Output } from '#platform/wire/gen/taa/v1/PastRecovery.js';
 import { scanning, WHOLE_LOG } from '../../auditor/scanning.js';
+
+type PastRecovery = Answer<'GetRecoveryState'>['recoveries'][number];
 
 const MAX_RECOVERIES = 256;
 
@@ -41,7 +42,7 @@ export interface SurvivingState {
   /** One for each recovery, oldest first. */
   readonly forks: readonly Fork[];
   /** Null if the log was searched instead. */
-  readonly state: GetRecoveryStateResponse__Output | null;
+  readonly state: Answer<'GetRecoveryState'> | null;
 }
 
 /** Null if the cluster was never recovered. */
@@ -57,7 +58,7 @@ export async function fetchSurvivingState(connection: Connection): Promise<Survi
     : {
         leaf,
         survivor: decodeRecoveryOrder(statement).act.node,
-        lostFrom: taiNs(BigInt(newest.lostFromTaiNs)),
+        lostFrom: newest.lostFromTaiNs,
         at,
         firstAudit: Number(newest.firstAudit),
       };
@@ -67,12 +68,12 @@ export async function fetchSurvivingState(connection: Connection): Promise<Survi
 }
 
 /** Of a recovery before version 7, the state knows only the change of the members, whose record follows that of the recovery. */
-const isBeforeHolds = ({ firstAudit }: PastRecovery__Output): boolean => firstAudit === '0';
+const isBeforeHolds = ({ firstAudit }: PastRecovery): boolean => firstAudit === 0n;
 
-const forkOf = (past: PastRecovery__Output): Fork => ({
+const forkOf = (past: PastRecovery): Fork => ({
   leaf: Number(past.leaf) - (isBeforeHolds(past) ? 1 : 0),
-  at: taiNs(BigInt(past.atTaiNs)),
-  statement: new Uint8Array(past.statement),
+  at: past.atTaiNs,
+  statement: past.statement,
   isUnreviewed: past.unreviewed,
 });
 

@@ -3,8 +3,6 @@
  * sentences.
  */
 
-import type { GetStatusResponse__Output as Status } from '../gen/taa/v1/GetStatusResponse.js';
-
 /** What is wrong with the link from a peer. */
 export type LinkFault =
   | 'passesNothing'
@@ -51,34 +49,9 @@ export const encodeFacts = ({ code = '', peer = '', kind }: NodeWarning): Findin
   kind: kind ?? '',
 });
 
-export interface ReportedFinding extends FindingFacts {
-  /** A code of the journal, or a word for all findings of one monitor. */
-  readonly subject: string;
-  readonly message: string;
-}
-
-const NO_FACTS: FindingFacts = { code: '', peer: '', kind: '' };
-
-export const warningsIn = ({ warnings, warningSubjects, warningFacts }: Status): readonly ReportedFinding[] =>
-  warnings.map((message, i) => ({
-    subject: warningSubjects[i] ?? '',
-    message,
-    ...(warningFacts[i] ?? NO_FACTS),
-  }));
-
-export const notesIn = ({ notes }: Status): readonly ReportedFinding[] =>
-  notes.map(({ subject, message, facts }) => ({ subject, message, ...(facts ?? NO_FACTS) }));
-
-/** What the node says about one of its impairments; empty if the reason says it all. */
-export const detailsOfImpairment = (status: Status, reason: string): readonly string[] =>
-  status.impairmentDetails.filter((_detail, i) => status.impairmentDetailReasons[i] === reason);
-
 export interface ShutDowns {
   /** The names of the TSAs that their owners have shut down. */
   readonly tsas: readonly string[];
   /** Every other TSA that has lost its lease had lost it before one of these shutdowns, without a loss of service. */
   readonly othersEndedBefore: boolean;
 }
-
-export const shutDownsIn = ({ service }: Status): ShutDowns =>
-  service?.shutDowns ?? { tsas: [], othersEndedBefore: false };

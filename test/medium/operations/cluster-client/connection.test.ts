@@ -4,7 +4,7 @@ import { EventEmitter, once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import test from 'ava';
-import { followLog } from '../../../../cmd/taactl/cli/follow.js';
+import { followLog } from '#operations/cluster-client/log/follow.js';
 import { signAndSubmit } from '#operations/operator/submit-order.js';
 import { Connection } from '#operations/cluster-client/connection.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';

@@ -4,10 +4,11 @@ import { durNs, taiNs } from '#base/time/types.js';
 import { serviceDefinition } from '#platform/wire/descriptor.js';
 import {
   encodePastAudits,
-  pastAuditsOf,
   type PastAuditMessage,
   type PastAuditsMessage,
 } from '#platform/wire/past-audits.js';
+import { pastAuditsOf } from '#operations/cluster-client/log/past-audits.js';
+import { decode } from '#operations/cluster-client/decode.js';
 
 const encoded = ({ audits, next, size }: PastAuditsMessage): Uint8Array =>
   encodePastAudits(size, (found) => {
@@ -17,7 +18,12 @@ const encoded = ({ audits, next, size }: PastAuditsMessage): Uint8Array =>
 
 /** What the loader of proto/ makes of the bytes. */
 const read = (bytes: Uint8Array) =>
-  pastAuditsOf(serviceDefinition('taa.v1.LogService').ListAudits.responseDeserialize(Buffer.from(bytes)));
+  pastAuditsOf(
+    decode(
+      'ListAuditsResponse',
+      serviceDefinition('taa.v1.LogService').ListAudits.responseDeserialize(Buffer.from(bytes)),
+    ),
+  );
 
 const at = 1_795_000_100_123_456_789n;
 const certified: PastAuditMessage = {

@@ -60,7 +60,7 @@ const deaf = (node: string, peers: readonly string[], more: GetStatusResponse = 
 /** Like `deaf`, but the datagrams of the clocks still pass. */
 function withoutTcp(...given: Parameters<typeof deaf>): SurveyedNode {
   const { status, ...rest } = deaf(...given);
-  const links = status.links.map((link) => ({ ...link, clockDatagrams: 'LINK_CHECK_OK' as const }));
+  const links = status.links.map((link) => ({ ...link, clockDatagrams: 'ok' as const }));
   return { ...rest, status: { ...status, links } };
 }
 

@@ -6,32 +6,34 @@ import { profiles } from '#clock/core/profile.js';
 import { clockStatus } from '#node/runtime/timekeeping/status.js';
 import { clockFindings, HOLDOVER_DELAY, standardsNotes } from '#operations/operator/doctor/clocks.js';
 import { HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
-import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
-import type { NodeStatus__Output } from '#platform/wire/gen/taa/v1/NodeStatus.js';
 import { alertDelay, distantSite } from '../../../support/clock/distant-site.js';
 import { SimulatedWorld, symmetricPath } from '../../../support/clock/simulated-world.js';
+import type { Status, Clock } from '#operations/cluster-client/messages.js';
+import { receivedClock } from '../../../support/operations/received.js';
 
 /** @param last what the clock's thread said last, and when */
 const answerOf = (
   world: SimulatedWorld,
   last = { status: world.discipline.status(), mono: world.mono },
-): GetClockResponse__Output =>
-  clockStatus(
-    {
-      clock: { limits: world.discipline.limits, reading: () => world.reading(last.mono) },
-      status: { ...last.status, workerDelayMs: 0 },
-      leapList: world.table,
-      approvedLeap: { table: null, entries: [] } as ApprovedLeap,
-    },
-    { node: 'n1', site: 'tokyo', sourceName: 'UTC(NICT)' },
-  ) as GetClockResponse__Output;
+): Clock =>
+  receivedClock(
+    clockStatus(
+      {
+        clock: { limits: world.discipline.limits, reading: () => world.reading(last.mono) },
+        status: { ...last.status, workerDelayMs: 0 },
+        leapList: world.table,
+        approvedLeap: { table: null, entries: [] } as ApprovedLeap,
+      },
+      { node: 'n1', site: 'tokyo', sourceName: 'UTC(NICT)' },
+    ),
+  );
 
-const problemsOf = (clock: GetClockResponse__Output): readonly string[] =>
+const problemsOf = (clock: Clock): readonly string[] =>
   clockFindings({ node: 'n1', nodes: [] }, clock).flatMap(({ state, code }) =>
     state === 'note' ? [] : code,
   );
 
-const notesOf = (clock: GetClockResponse__Output) =>
+const notesOf = (clock: Clock) =>
   clockFindings({ node: 'n1', nodes: [] }, clock).filter(({ state }) => state === 'note');
 
 test('a holdover is a note to doctor for as long as the alert waits, and then a problem', (t) => {
@@ -132,11 +134,11 @@ test('doctor notes a standard that two sites may share, and standards at only a 
   /** @param addresses of the standards of three voters at three sites; null for none */
   const codesOf = (...addresses: readonly (string | null)[]): readonly string[] => {
     const clocks = addresses.map((address, i) => {
-      const clock = (address === null ? plain : equipped) as GetClockResponse__Output;
+      const clock = (address === null ? plain : equipped) as Clock;
       const sources = clock.sources.map((source) => ({ ...source, address: address ?? '' }));
       return { ...clock, node: `n${i}`, site: `site${i}`, sources };
     });
-    const members = clocks.map(({ node }) => ({ node, kind: 'full' }) as NodeStatus__Output);
+    const members = clocks.map(({ node }) => ({ node, kind: 'full' }) as Status['nodes'][number]);
     return standardsNotes(members, clocks).map(({ code }) => code);
   };
   t.deepEqual(codesOf(null, null, null), []);

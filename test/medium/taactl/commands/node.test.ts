@@ -4,11 +4,11 @@ import test from 'ava';
 import { stringify } from 'yaml';
 import { memberRows, survivalOf } from '../../../../cmd/taactl/commands/node/list.js';
 import { encodePem } from '#platform/pki/pem.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { signGenesis } from '../../../support/evidence/genesis-fixture.js';
 import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 import { twoNodes } from '../../../support/taactl/two-nodes.js';
+import type { Status } from '#operations/cluster-client/messages.js';
 
 test('node add refuses an invalid address before the order is signed', async (t) => {
   for (const address of [
@@ -116,19 +116,19 @@ test('a version that is not a number is a usage error', async (t) => {
 });
 
 test('a node that says that its log is damaged is suspect, although its leader has noticed nothing', (t) => {
-  const rows = ['tokyo', 'osaka'].map((node) => ({ node, suspect: false, matchIndex: '7' }));
+  const rows = ['tokyo', 'osaka'].map((node) => ({ node, suspect: false, matchIndex: 7n }));
   const answer = (node: string, role: string, impairments: readonly string[]) => ({
     node,
-    value: { node, role, impairments, lastIndex: '9', nodes: rows } as unknown as GetStatusResponse__Output,
+    value: { node, role, impairments, lastIndex: 9n, nodes: rows } as unknown as Status,
   });
-  const leader = answer('tokyo', 'RAFT_ROLE_LEADER', []);
-  const damaged = answer('osaka', 'RAFT_ROLE_FOLLOWER', ['LOG_SUSPECT']);
+  const leader = answer('tokyo', 'leader', []);
+  const damaged = answer('osaka', 'follower', ['LOG_SUSPECT']);
   const seen = memberRows(leader.value, [leader, damaged]);
   t.deepEqual(
     seen.map(({ node, suspect, lag }) => [node, suspect, lag]),
     [
-      ['tokyo', false, '2'],
-      ['osaka', true, '2'],
+      ['tokyo', false, 2n],
+      ['osaka', true, 2n],
     ],
   );
 });
@@ -139,19 +139,16 @@ test('without a leader, node list does not say whether a site may fail', (t) => 
     leader: string,
     criticalSites: readonly string[] = [],
     service: unknown = null,
-  ) => survivalOf({ role, leader, criticalSites, service } as unknown as GetStatusResponse__Output);
-  t.is(view('RAFT_ROLE_CANDIDATE', ''), 'unknown: nobody leads');
-  t.is(view('RAFT_ROLE_FOLLOWER', 'tokyo'), 'unknown: the leader did not answer');
-  t.is(view('RAFT_ROLE_LEADER', 'tokyo'), 'yes, any');
+  ) => survivalOf({ role, leader, criticalSites, service } as unknown as Status);
+  t.is(view('candidate', ''), 'unknown: nobody leads');
+  t.is(view('follower', 'tokyo'), 'unknown: the leader did not answer');
+  t.is(view('leader', 'tokyo'), 'yes, any');
   t.is(
-    view('RAFT_ROLE_LEADER', 'tokyo', [], {
+    view('leader', 'tokyo', [], {
       connected: 1,
       reach: [{ node: 'osaka', reached: 0, failed: 0 }],
     }),
     'yes, if the TSAs can reach osaka, which is not checked',
   );
-  t.is(
-    view('RAFT_ROLE_LEADER', 'tokyo', ['osaka', 'fukuoka']),
-    'no: the loss of osaka or fukuoka stops the service',
-  );
+  t.is(view('leader', 'tokyo', ['osaka', 'fukuoka']), 'no: the loss of osaka or fukuoka stops the service');
 });

@@ -13,6 +13,7 @@ import { checkPage } from '#verifier/pages/pages.js';
 import { statusAnswer } from '#verifier/pages/status-messages.js';
 import { verifyStatus } from '#verifier/pages/status.js';
 import { taiFromDate } from '#base/time/leap-table.js';
+import { taiNs } from '#base/time/types.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -66,9 +67,9 @@ test('the state of the service follows from its members, and names nobody whom i
     return publicStatusOf({ members, views, interruptions });
   };
   const stop = (scope: string, name: string, inForce = true, final = false) => ({
-    leafIndex: '7',
-    fromTaiNs: '1800000037000000000',
-    untilTaiNs: '0',
+    leafIndex: 7n,
+    fromTaiNs: taiNs(1800000037000000000n),
+    untilTaiNs: taiNs(0n),
     reason: 'for Secret Ltd',
     scope,
     name,

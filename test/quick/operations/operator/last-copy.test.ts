@@ -29,7 +29,7 @@ function removeFirst(members: readonly Member[], warn?: (text: string) => void):
       incarnation: new Uint8Array(0),
       history: at === leader || at === i ? (/complete|fetching/.exec(other)?.[0] ?? '') : '',
     }));
-    const role = at === leader ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER';
+    const role = at === leader ? 'leader' : 'follower';
     const impairments = member === 'old, catching up' ? ['CATCHING_UP'] : [];
     return { node, value: { node, role, term: '1', leader: `n${leader}`, logSize: '9', nodes, impairments } };
   });

@@ -10,15 +10,15 @@ const posix = (day: string): bigint => BigInt(Date.parse(`${day}T00:00:00Z`)) / 
 /** In December 2026, with the list of Bulletin C 72. */
 const node: NodeLeap = {
   node: 'tokyo',
-  midnightPosixS: posix('2027-01-01').toString(),
+  midnightPosixS: posix('2027-01-01'),
   list: 'none',
   indicator: 'silent',
   operator: 'silent',
   decision: 'none',
   tableHash: 'a9',
   tableSource: 'IERS Bulletin C 72',
-  tableExpiresPosixS: posix('2027-06-28').toString(),
-  tableDaysLeft: '189',
+  tableExpiresPosixS: posix('2027-06-28'),
+  tableDaysLeft: 189n,
   approvedHash: 'a9',
   approvedSource: 'IERS Bulletin C 72',
   approved: true,
@@ -39,14 +39,12 @@ test('a month that is over is refused if a list covers it; one that passed in do
     instanceOf: CliError,
     message: /before 2025-07-01 has passed/,
   });
-  const later = { ...node, midnightPosixS: posix('2027-08-01').toString() };
+  const later = { ...node, midnightPosixS: posix('2027-08-01') };
   t.deepEqual(checkLeapAnnouncement(posix('2027-07-01'), 'insert', [later]), []);
 });
 
 test('an entry for several months names a leap second that it withdraws', (t) => {
-  const announcements = [
-    { midnightPosixS: String(posix('2029-01-01')), change: 1, reference: 'C', leafIndex: '7' },
-  ];
+  const announcements = [{ midnightPosixS: posix('2029-01-01'), change: 1, reference: 'C', leafIndex: 7n }];
   const upTo = (last: string): string =>
     checkLeapEntry({ midnight: posix('2028-01-01'), lastMidnight: posix(last), change: 0 }, [
       { ...node, announcements },

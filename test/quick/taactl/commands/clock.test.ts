@@ -5,9 +5,11 @@ import { factTable } from '../../../../cmd/taactl/commands/clock/history.js';
 import { clockTable, sourceFields } from '../../../../cmd/taactl/commands/clock/index.js';
 import { parseCggtts } from '#base/time/cggtts.js';
 import { taiNs } from '#base/time/types.js';
-import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { cggtts } from '../../../support/base/time/transfer-files.js';
 import { explainNoCommonTrack } from '#operations/operator/orders/common-view-checks.js';
+import type { ClockSource } from '#platform/wire/gen/taa/v1/ClockSource.js';
+import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import { receivedClock } from '../../../support/operations/received.js';
 
 const noon = 1_798_632_037n * 1_000_000_000n; // 2026-12-30T12:00:00Z with 37 s
 
@@ -18,7 +20,7 @@ const instant = (best: bigint, taiMinusUtcS = 37) => ({
   taiMinusUtcS,
 });
 
-const answer: GetClockResponse__Output = {
+const answer: GetClockResponse = {
   node: 'tokyo',
   now: instant(noon),
   state: 'CLOCK_STATE_SYNCHRONISED',
@@ -47,8 +49,8 @@ const answer: GetClockResponse__Output = {
   clockPeers: [],
 };
 
-const shown = (change: Partial<GetClockResponse__Output>): string =>
-  clockTable([{ node: 'tokyo', value: { ...answer, ...change } }]);
+const shown = (change: GetClockResponse): string =>
+  clockTable([{ node: 'tokyo', value: receivedClock({ ...answer, ...change }) }]);
 
 test('clock status tells UTC with the TAI − UTC of the node, whatever list this program was built with', (t) => {
   t.regex(shown({}), /2026-12-30T12:00:00\.0/);
@@ -60,7 +62,7 @@ test('clock status says how long a clock would last without its reference, round
   t.regex(shown({ holdoverLeftNs: '59900000000' }), / 59 s/);
 });
 
-const source: GetClockResponse__Output['sources'][number] = {
+const source: ClockSource = {
   name: 'ntp.example',
   address: '192.0.2.1',
   role: 'reference',
@@ -87,6 +89,11 @@ const source: GetClockResponse__Output['sources'][number] = {
   gives: 'phase and label',
 };
 
+function fieldsOf(sent: GetClockResponse, sentSource: ClockSource): string {
+  const clock = receivedClock({ ...sent, sources: [sentSource] });
+  return clock.sources.map((one) => sourceFields('tokyo', clock, one)).join();
+}
+
 test('a clock without a time has an unknown bound, and no difference to its source', (t) => {
   const now = {
     earliestTaiNs: (-(1n << 63n)).toString(),
@@ -102,13 +109,10 @@ test('a clock without a time has an unknown bound, and no difference to its sour
 
 test('a source is described in words: why answers were not used, and why it has no address', (t) => {
   t.regex(
-    sourceFields('tokyo', answer, source),
+    fieldsOf(answer, source),
     /^not used +no answer: 7, server not synchronised: 2, aTestOfALaterVersion: 1$/m,
   );
-  t.regex(
-    sourceFields('tokyo', answer, { ...source, address: '' }),
-    /^address +none: its name was not resolved/m,
-  );
+  t.regex(fieldsOf(answer, { ...source, address: '' }), /^address +none: its name was not resolved/m);
 });
 
 test('clock status and clock sources say who takes the time stamps, and why the kernel does not', (t) => {
@@ -118,7 +122,7 @@ test('clock status and clock sources say who takes the time stamps, and why the 
     shown({ sources: [withStamps('program', 'no koffi')] }),
     /STAMPS[^]* program\n[^]*tokyo +\S+: no koffi/,
   );
-  t.regex(sourceFields('tokyo', answer, withStamps('program', 'no koffi')), /time stamps +program; no koffi/);
+  t.regex(fieldsOf(answer, withStamps('program', 'no koffi')), /time stamps +program; no koffi/);
 });
 
 test('clock status and clock sources say what carries a clock through an outage, and for how long', (t) => {
@@ -139,7 +143,7 @@ test('clock status and clock sources say what carries a clock through an outage,
     /the frequency standard rb \(stratum 10, refid RB\) carries the clock; 48 h of observation prove 127 ppb \(100 declared\)/;
   t.regex(shown(outage), /CARRIED BY +LAST REFERENCE +LASTS[^]* standard +30 h ago +7 days/);
   t.regex(shown(outage), said);
-  const fields = sourceFields('tokyo', { ...answer, ...outage }, { ...source, name: 'rb', role: 'standard' });
+  const fields = fieldsOf({ ...answer, ...outage }, { ...source, name: 'rb', role: 'standard' });
   t.regex(fields, said);
   t.regex(fields, /^role +frequency standard/m);
 });

@@ -3,7 +3,6 @@
 import test from 'ava';
 import { contactText, undeliveredFields } from '../../../../cmd/taactl/commands/notice/deliveries.js';
 import type { Contact } from '#state-machine/subscribers/details.js';
-import type { ListNoticesResponse__Output } from '#platform/wire/gen/taa/v1/ListNoticesResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { taactl } from '../../../support/taactl/run.js';
 import {
@@ -11,6 +10,8 @@ import {
   contactStates,
   undeliveredNotices,
 } from '#operations/operator/subscribers/deliveries.js';
+import type { Answer } from '#operations/cluster-client/messages.js';
+import { taiNs } from '#base/time/types.js';
 
 test('the mail test has a row for every member, and marks only tested ones as tested', (t) => {
   const unconfigured = { server: '', recipient: '', reply: '', problem: 'no mail server', warnings: [] };
@@ -31,12 +32,12 @@ test('the mail test has a row for every member, and marks only tested ones as te
   t.throws(() => mailTestRows(members, [{ node: 'full', error: new RpcError('ROLE_NOT_ALLOWED') }]));
 });
 
-function shown(deliveries: ListNoticesResponse__Output['deliveries'], isOfSubscriber = false): string {
+function shown(deliveries: Answer<'ListNotices'>['deliveries'], isOfSubscriber = false): string {
   const known: readonly Contact[] = [
     { way: 'email', address: 'gone@a.example' },
     { way: 'webhook', address: 'https://a.example/?a&b' },
   ];
-  const response = { notices: [{ notice: '9', subscribers: [], timeTaiNs: '0' }], deliveries };
+  const response = { notices: [{ notice: 9n, subscribers: [], timeTaiNs: taiNs(0n) }], deliveries };
   const contacts = contactStates(known, () => [], response);
   const undelivered = undeliveredNotices(response, contacts);
   const fields = undeliveredFields({ subscriber: 's-1', contacts, undelivered }, isOfSubscriber);
@@ -47,9 +48,9 @@ function shown(deliveries: ListNoticesResponse__Output['deliveries'], isOfSubscr
 }
 
 test('subscriber show offers to resend only notices that can be resent, and keeps working contacts', (t) => {
-  const refused = (notice: string) => ({ notice, contact: 0, outcome: 'refused', reply: '550 5.1.1' });
-  const lapsed = { notice: '2', contact: 0, outcome: 'lapsed', reply: '' };
-  const deliveries = { latest: [refused('9')], undelivered: [lapsed, refused('3'), refused('9')] };
+  const refused = (notice: bigint) => ({ notice, contact: 0, outcome: 'refused', reply: '550 5.1.1' });
+  const lapsed = { notice: 2n, contact: 0, outcome: 'lapsed', reply: '' };
+  const deliveries = { latest: [refused(9n)], undelivered: [lapsed, refused(3n), refused(9n)] };
   t.deepEqual(shown(deliveries).split('\n'), [
     'gone@a.example (refused notice 9: 550 5.1.1)',
     'https://a.example/?a&b (has not received the notices below)',

@@ -13,6 +13,7 @@ import { DEFAULT_AUDIT_POLICY } from '#state-machine/policy.js';
 import { NS_PER_MS, NS_PER_S, durNs } from '#base/time/types.js';
 import { auditPolicyToProto } from '#platform/wire/mapping/common.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { decode } from '#operations/cluster-client/decode.js';
 
 const seconds = (count: number) => durNs(BigInt(count) * NS_PER_S);
 
@@ -56,7 +57,7 @@ test('taaStop cannot be set below the bound of most clocks', (t) => {
 });
 
 test('a change of the cluster policy is checked against a lease that a TSA has of its own', async (t) => {
-  const audit = auditPolicyToProto(DEFAULT_AUDIT_POLICY);
+  const audit = decode('AuditPolicy', auditPolicyToProto(DEFAULT_AUDIT_POLICY));
   const cluster = (ownPolicy: readonly string[]): ClusterAccess => {
     const answers = {
       GetPolicy: { audit },
@@ -78,7 +79,7 @@ test('a limit that no TSA would pass is refused', async (t) => {
     message: /±500 us, 3 of 3 TSAs .* would not pass the next one: .*±30 ms/,
   });
   t.notThrows(() => requireOffsetsWithin(durNs(10n * NS_PER_MS), offsets), 'one alone may be too far off');
-  const client = { ownPolicy: [], lastVerdict: 'VERDICT_PASS', lastLowNs: '-2000000', lastHighNs: '1000000' };
+  const client = { ownPolicy: [], lastVerdict: 'pass', lastLowNs: -2000000n, lastHighNs: 1000000n };
   const cluster = (own: object): ClusterAccess =>
     ({
       connection: {
@@ -88,12 +89,13 @@ test('a limit that no TSA would pass is refused', async (t) => {
   const change = { audit: { limit: durNs(1_500_000n) } };
   await t.throwsAsync(requireHarmless(cluster({}), change), { message: /±2 ms/ });
   await t.notThrowsAsync(requireHarmless(cluster({ ownPolicy: ['limit'] }), change));
-  await t.notThrowsAsync(requireHarmless(cluster({ lastVerdict: 'VERDICT_FAIL' }), change));
+  await t.notThrowsAsync(requireHarmless(cluster({ lastVerdict: 'fail' }), change));
 });
 
 test('a limit that a device cannot meet is refused for it, whether it is its own or that of the cluster', async (t) => {
-  const audit = (limit: bigint) => auditPolicyToProto({ ...DEFAULT_AUDIT_POLICY, limit: durNs(limit) });
-  const clusterWith = (limit: bigint, lastVerdict = 'VERDICT_PASS'): ClusterAccess => {
+  const audit = (limit: bigint) =>
+    decode('AuditPolicy', auditPolicyToProto({ ...DEFAULT_AUDIT_POLICY, limit: durNs(limit) }));
+  const clusterWith = (limit: bigint, lastVerdict = 'pass'): ClusterAccess => {
     const client = {
       device: 'd-1',
       name: 'tsa-1',
@@ -101,8 +103,8 @@ test('a limit that a device cannot meet is refused for it, whether it is its own
       policy: audit(500n * NS_PER_MS),
       ownPolicy: ['limit'],
       lastVerdict,
-      lastLowNs: '-2000000',
-      lastHighNs: '1000000',
+      lastLowNs: -2000000n,
+      lastHighNs: 1000000n,
     };
     const answers = { GetPolicy: { audit: audit(limit) }, ListClients: { clients: [client] } };
     const call = (method: keyof typeof answers) => Promise.resolve({ value: answers[method], node: 'n1' });
@@ -113,8 +115,5 @@ test('a limit that a device cannot meet is refused for it, whether it is its own
   await t.throwsAsync(requireHarmlessFor(wide, 'd-1', { limit: durNs(1_000n) }), beyond);
   await t.throwsAsync(requireHarmlessFor(clusterWith(1_000n), 'd-1', {}), beyond);
   await t.notThrowsAsync(requireHarmlessFor(wide, 'd-1', { limit: durNs(3n * NS_PER_MS) }));
-  await t.notThrowsAsync(
-    requireHarmlessFor(clusterWith(1_000n, 'VERDICT_FAIL'), 'd-1', {}),
-    'nothing is known',
-  );
+  await t.notThrowsAsync(requireHarmlessFor(clusterWith(1_000n, 'fail'), 'd-1', {}), 'nothing is known');
 });

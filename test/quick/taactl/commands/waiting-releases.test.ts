@@ -16,7 +16,7 @@ const records = proposed.map((order) => {
   const statement = statementOf({ cluster: 'taa.test', nonce: new Uint8Array(16), expires: at, order });
   return encode({ v: 1, type: 'orderProposed', statement });
 });
-const orders = proposed.map(({ command }, leaf) => ({ command, leafIndex: String(leaf) }));
+const orders = proposed.map(({ command }, leaf) => ({ command, leafIndex: BigInt(leaf) }));
 const connection = {
   call: (_method: string, { start = 0 }: { readonly start?: number }) =>
     Promise.resolve({ value: { orders, leaves: records.slice(start, start + 1) } }),

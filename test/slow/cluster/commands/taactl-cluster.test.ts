@@ -350,7 +350,7 @@ test.serial('a removal is refused while a member that must sign it is down', asy
       await until('the leader misses fukuoka', async () => {
         const { role, nodes } = await statusOf(cluster, await leaderOf(cluster));
         const missed = nodes.some(({ node, recentlyActive }) => node === 'fukuoka' && !recentlyActive);
-        return role === 'RAFT_ROLE_LEADER' && missed;
+        return role === 'leader' && missed;
       });
       return asAdmin('node', 'remove', 'osaka', '--reason', 'the site closes');
     },

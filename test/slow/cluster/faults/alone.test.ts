@@ -20,6 +20,7 @@ import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import type { CborMap } from '#base/cbor.js';
 import { clockOf, recordsOf, statusOf, timeOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
+import type { Clock } from '#operations/cluster-client/messages.js';
 
 const HOUR_NS = 3600n * NS_PER_S;
 const AUDIT_EVERY = 400n * NS_PER_MS;
@@ -39,8 +40,8 @@ async function anomalies(code: string): Promise<readonly CborMap[]> {
   return (await recordsOf(cluster, 'tokyo')).filter((record) => record.get('code') === code);
 }
 
-const inState = (state: string) => async (): Promise<boolean> =>
-  (await clockOf(cluster, 'tokyo')).state === `CLOCK_STATE_${state}`;
+const inState = (state: Clock['state']) => async (): Promise<boolean> =>
+  (await clockOf(cluster, 'tokyo')).state === state;
 
 /** Records of `tokyo` of one type, in the order of the log. */
 async function ofTokyo(type: string): Promise<readonly CborMap[]> {
@@ -100,7 +101,7 @@ test.serial(
 
 /** Asks a node for the time, once. */
 test.serial('a node without peers serves uncertified time, and issues nothing', async (t) => {
-  await until('synchronised', inState('SYNCHRONISED'));
+  await until('synchronised', inState('synchronised'));
   const registered = await cluster.register('tsa');
   // During an election it is uncertified, too.
   await until('certified time', async () => !(await timeOf(cluster, 'tokyo', registered)).uncertified);
@@ -131,20 +132,20 @@ test.serial('faults without a quorum are spooled, survive a kill, and are record
   await cluster.process('tokyo').stop();
   rebootHost(cluster.dataDirectory('tokyo'), { isTrusted: false });
   cluster.launch('tokyo');
-  await until('synchronised alone', inState('SYNCHRONISED'));
+  await until('synchronised alone', inState('synchronised'));
   // The reference jumps an hour ahead. The time that is then served raises the high-water mark, below which time is never
   // served again.
   const { epoch } = await clockOf(cluster, 'tokyo');
   cluster.jumpReference(HOUR_NS);
   await until('synchronised an hour ahead', async () => {
     const clock = await clockOf(cluster, 'tokyo');
-    return clock.state === 'CLOCK_STATE_SYNCHRONISED' && clock.epoch !== epoch;
+    return clock.state === 'synchronised' && clock.epoch !== epoch;
   });
   const ahead = await clockOf(cluster, 'tokyo');
   cluster.jumpReference(0n);
-  await until('the clock does not go back by itself', inState('ACQUIRING'));
+  await until('the clock does not go back by itself', inState('acquiring'));
   cluster.jumpReference(200_000_000n);
-  await until('three disruptions within an hour', inState('QUARANTINED'));
+  await until('three disruptions within an hour', inState('quarantined'));
   // Without a quorum nothing can be committed: each of these waits in the synced file.
   for (const what of ['highWaterAhead', 'quarantined'])
     await until(`${what} is in the file`, () => spooled().some((item) => item.includes(what)));
@@ -190,7 +191,7 @@ test.serial('faults without a quorum are spooled, survive a kill, and are record
 });
 
 test.serial('a latch survives kill -9, and a release is recorded before the clock resumes', async (t) => {
-  t.is((await clockOf(cluster, 'tokyo')).state, 'CLOCK_STATE_QUARANTINED');
+  t.is((await clockOf(cluster, 'tokyo')).state, 'quarantined');
   const { operator, files } = cluster;
   const release = (what: 'latch' | 'highWater') =>
     signAndSubmit(operator, files.administrator, {
@@ -200,20 +201,20 @@ test.serial('a latch survives kill -9, and a release is recorded before the cloc
       reason: 'the reference was repaired',
     });
   const latch = await release('latch');
-  await until('it collects samples again', inState('ACQUIRING'));
+  await until('it collects samples again', inState('acquiring'));
   await until('the mark is still an hour ahead', async () =>
     (await ofTokyo('clockAnomaly')).some(
       (record) => record.get('code') === 'highWaterAhead' && Number(record.get('index')) > latch.raftIndex,
     ),
   );
-  t.is((await clockOf(cluster, 'tokyo')).state, 'CLOCK_STATE_ACQUIRING');
+  t.is((await clockOf(cluster, 'tokyo')).state, 'acquiring');
   // The status of the clock's worker is up to a second old.
   await until(
     'it waits for an operator',
-    async () => (await clockOf(cluster, 'tokyo')).toSynchronisationNs === '-1',
+    async () => (await clockOf(cluster, 'tokyo')).toSynchronisationNs === -1n,
   );
   const mark = await release('highWater');
-  await until('time is served again', inState('SYNCHRONISED'));
+  await until('time is served again', inState('synchronised'));
   await until('osaka has both releases', async () => (await ofTokyo('clockRelease')).length >= 2);
   const releases = await ofTokyo('clockRelease');
   t.deepEqual(

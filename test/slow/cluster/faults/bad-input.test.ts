@@ -298,10 +298,7 @@ test.serial('an expired client certificate does not get past the handshake', asy
 // ---- garbage at the clock ------------------------------------------------------------------------------------------
 
 const synchronised = (): Promise<void> =>
-  until(
-    'a synchronised clock',
-    async () => (await clockOf(cluster, NODE)).state === 'CLOCK_STATE_SYNCHRONISED',
-  );
+  until('a synchronised clock', async () => (await clockOf(cluster, NODE)).state === 'synchronised');
 
 async function bound(): Promise<Socket> {
   const socket = createSocket('udp4').unref();
@@ -356,7 +353,7 @@ test.serial('garbage UDP at the reference and at the node’s own questions dist
   await until('a synchronised clock with more samples', async () => {
     after = await clockOf(cluster, NODE);
     const hasMore = Number(after.acceptedSamples) > Number(before.acceptedSamples) + 2;
-    return hasMore && after.state === 'CLOCK_STATE_SYNCHRONISED';
+    return hasMore && after.state === 'synchronised';
   });
   t.is(after.epoch, before.epoch, 'no disruption');
   // The counters are up to a second old.

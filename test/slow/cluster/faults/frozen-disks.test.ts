@@ -36,7 +36,7 @@ else
     const criticalAre = (...sites: string[]): Promise<void> =>
       until(`the critical sites [${sites.join()}]`, async () => {
         await handLeadershipTo(cluster, TOKYO);
-        return (await statusOf(cluster, TOKYO)).criticalSites.sort().join() === sites.sort().join();
+        return (await statusOf(cluster, TOKYO)).criticalSites.toSorted().join() === sites.sort().join();
       });
     await criticalAre();
 

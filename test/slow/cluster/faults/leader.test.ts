@@ -15,6 +15,7 @@ import { BLOCKS_END, blockKey } from '#node/store/raft-log/outline.js';
 import { append, Appender } from '../../../support/cluster/appender.js';
 import { handLeadershipTo, leaderOf, statusOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
+import { equalBytes } from '#base/bytes.js';
 
 /**
  * A library that imitates a bad disk. Every sync of a process waits while the file named by STALL exists. If the file named by
@@ -144,14 +145,14 @@ withFailures(
     t.true(cluster.process(stalled).running, 'a disk that stalls is no disk that failed');
     await until(
       'it knows that it leads no more',
-      async () => (await statusOf(cluster, stalled)).role === 'RAFT_ROLE_FOLLOWER',
+      async () => (await statusOf(cluster, stalled)).role === 'follower',
     );
     rmSync(stallFile(stalled));
     await until('the stalled one caught up', async () => {
       const behind = await statusOf(cluster, stalled);
       const ahead = await statusOf(cluster, leader);
       // On a busy host there may have been another election.
-      return behind.root.equals(ahead.root) && behind.leader !== '' && behind.leader === ahead.leader;
+      return equalBytes(behind.root, ahead.root) && behind.leader !== '' && behind.leader === ahead.leader;
     });
   },
 );
@@ -176,7 +177,7 @@ withFailures(
     await until('it has what was committed without it', async () => {
       const back = await statusOf(cluster, broken);
       const ahead = await statusOf(cluster, other);
-      return back.impairments.length === 0 && back.root.equals(ahead.root);
+      return back.impairments.length === 0 && equalBytes(back.root, ahead.root);
     });
   },
 );
@@ -208,7 +209,7 @@ async function meetDamage(t: ExecutionContext): Promise<{ first: string; damaged
     if (!running.running) return true;
     const back = await statusOf(cluster, away);
     const ahead = await statusOf(cluster, first);
-    return back.impairments.length === 0 && back.root.equals(ahead.root);
+    return back.impairments.length === 0 && equalBytes(back.root, ahead.root);
   });
   if (running.running) {
     // The same flip mends the block, so that the next attempt begins with whole logs.
@@ -241,7 +242,7 @@ test.serial(
     await until('it has repaired itself', async () => {
       const { impairments, root, role } = await statusOf(cluster, damaged);
       const others = await statusOf(cluster, first);
-      return impairments.length === 0 && role !== 'RAFT_ROLE_UNSPECIFIED' && root.equals(others.root);
+      return impairments.length === 0 && role !== null && equalBytes(root, others.root);
     });
     t.regex(readFileSync(cluster.logFile(damaged), 'utf8'), /"code":"LOG_REPAIRED"/);
   },

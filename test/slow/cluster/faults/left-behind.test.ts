@@ -19,11 +19,12 @@ import { journalEngine } from '#node/store/journal/journal.js';
 import { openKeyValueStore } from '#node/store/engines/kv.js';
 import { bundleKey } from '#node/store/ledger/values.js';
 import { BLOCKS_END, blockKey } from '#node/store/raft-log/outline.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { append } from '../../../support/cluster/appender.js';
 import { leaderOf } from '../../../support/cluster/one-node.js';
 import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';
 import { until } from '../../../support/cluster/until.js';
+import type { Status } from '#operations/cluster-client/messages.js';
+import { hexOf } from '#base/bytes.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-left-behind-'));
 let cluster: LabCluster | null = null;
@@ -33,7 +34,7 @@ test.after.always(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-async function statuses(running: LabCluster): Promise<ReadonlyMap<string, GetStatusResponse__Output>> {
+async function statuses(running: LabCluster): Promise<ReadonlyMap<string, Status>> {
   const answers = await running.operator.callAll('GetStatus', {});
   return new Map(
     answers.flatMap((answer) => ('value' in answer ? [[answer.node, answer.value] as const] : [])),
@@ -50,8 +51,8 @@ async function whole(running: LabCluster, name: string): Promise<void> {
   await appendTo(running, 3);
   await until(`${name} has the same tree, and cosigns it`, async () => {
     const states = await statuses(running);
-    const roots = new Set([...states.values()].map(({ root }) => root.toString('hex')));
-    const leader = [...states.values()].find(({ role }) => role === 'RAFT_ROLE_LEADER');
+    const roots = new Set([...states.values()].map(({ root }) => hexOf(root)));
+    const leader = [...states.values()].find(({ role }) => role === 'leader');
     const cosigned = Number(leader?.nodes.find(({ node }) => node === name)?.cosignedSize ?? 0);
     const well = [...states.values()].every(({ impairments }) => impairments.length === 0);
     return states.size === 3 && roots.size === 1 && cosigned > before && well;

@@ -12,6 +12,7 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import { append } from '../../../support/cluster/appender.js';
 import { handLeadershipTo, leaderOf, statusOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
+import { equalBytes } from '#base/bytes.js';
 
 /** No random timer ends sooner: 1.5 s after a heartbeat that came up to 0.2 s before the silence. */
 const EARLIEST_WITHOUT_HINT_MS = 1300;
@@ -53,7 +54,7 @@ async function silence(cluster: LabCluster, leader: string): Promise<number> {
   await until('the former leader has caught up', async () => {
     const back = await statusOf(cluster, leader);
     const ahead = await statusOf(cluster, successor);
-    return back.root.equals(ahead.root) && back.leader !== '' && back.leader === ahead.leader;
+    return equalBytes(back.root, ahead.root) && back.leader !== '' && back.leader === ahead.leader;
   });
   return givenUpMs;
 }

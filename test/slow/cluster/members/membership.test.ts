@@ -18,10 +18,10 @@ import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/b
 import { nodeVerifier } from '#base/crypto.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
-import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { newNode, type NewNode } from '../../../support/cluster/new-node.js';
 import { clockOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
+import type { Status } from '#operations/cluster-client/messages.js';
 
 /** For one step: far more than any takes, because the machine may be busy. */
 const TIMEOUT_MS = 180_000;
@@ -35,7 +35,7 @@ async function comparedBy(cluster: LabCluster, node: string): Promise<readonly s
   return clockPeers.flatMap(({ name, verdict }) => (verdict === 'agree' ? [name] : []));
 }
 
-async function statusOf(cluster: LabCluster): Promise<GetStatusResponse__Output> {
+async function statusOf(cluster: LabCluster): Promise<Status> {
   return (await cluster.status()).value;
 }
 

@@ -1,11 +1,11 @@
 /** Finds out whether a subscriber is without service through the TAA's fault. A node tells a subscriber neither its leader nor its faults. */
 
-import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import type { Connection } from '../../cluster-client/connection.js';
-import { hasLapsed } from '../../cluster-client/device-troubles.js';
-import { deviceOf } from '../../cluster-client/devices.js';
-import { servesTime, type Survey } from '../../cluster-client/survey.js';
+import type { Connection } from './connection.js';
+import { hasLapsed } from './device-troubles.js';
+import { deviceOf } from './devices.js';
+import { servesTime, type Survey } from './survey.js';
+import type { Client } from './messages.js';
 
 export interface CheckedSurvey extends Survey {
   /** The TAA is out of service. Always false for staff, who see the cause itself. */
@@ -19,7 +19,7 @@ export interface CheckedSurvey extends Survey {
 export async function checkService(
   connection: Connection,
   survey: Survey,
-  clients: readonly Client__Output[],
+  clients: readonly Client[],
 ): Promise<CheckedSurvey> {
   const isDown = connection.isOfSubscriber && (await isWithoutService(connection, survey, clients));
   return { ...survey, isImpaired: survey.isImpaired || isDown, isWithoutService: isDown };
@@ -29,7 +29,7 @@ export async function checkService(
 async function isWithoutService(
   connection: Connection,
   survey: Survey,
-  clients: readonly Client__Output[],
+  clients: readonly Client[],
 ): Promise<boolean> {
   const { isTimeKnown, seen, silent } = survey;
   const owedService = clients.filter(({ retired }) => !retired);

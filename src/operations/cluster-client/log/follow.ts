@@ -5,9 +5,9 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Connection } from '#operations/cluster-client/connection.js';
-import type { Node } from '#operations/cluster-client/node-pool.js';
-import { possiblyOldWarning } from '#operations/cluster-client/possibly-old.js';
+import type { Connection } from '../connection.js';
+import type { Node } from '../node-pool.js';
+import { possiblyOldWarning } from '../possibly-old.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** A node that is cut off from its peers keeps its stream open. It admits that its state is old once it has failed for five seconds. */
