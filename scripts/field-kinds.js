@@ -2,6 +2,9 @@
 // so the cluster's client needs this table to tell them from texts (src/operations/cluster-client/decode.ts).
 import { loadSync } from '@grpc/proto-loader';
 
+/** The services that the client calls. */
+const SERVICES = ['AdminService', 'LogService', 'ReportService', 'SubscriberService'];
+
 /** Null for a field that needs no decoding. An enum is named by the prefix of its values, such as `RAFT_ROLE_`. */
 function kindOf({ type, typeName }) {
   const name = typeName.split('.').at(-1);
@@ -13,12 +16,16 @@ function kindOf({ type, typeName }) {
 /** @param files the .proto files below `protoDir` @returns the source of the table */
 export function fieldKindsOf(protoDir, files) {
   const ours = files.filter((name) => name.startsWith('taa'));
+  const definitions = loadSync(ours, { includeDirs: [protoDir] });
+  const methods = SERVICES.flatMap((service) => Object.values(definitions[`taa.v1.${service}`]));
+  const messages = new Set(methods.map(({ responseType }) => responseType.type.name));
   const rows = [];
-  for (const { format, type } of Object.values(loadSync(ours, { includeDirs: [protoDir] }))) {
-    if (format !== 'Protocol Buffer 3 DescriptorProto' || type.name.endsWith('Request')) continue;
-    const fields = type.field.filter((field) => kindOf(field) !== null);
+  // The loop also visits the messages that it adds.
+  for (const name of messages) {
+    const fields = definitions[`taa.v1.${name}`]?.type.field.filter((field) => kindOf(field) !== null) ?? [];
+    for (const field of fields) if (field.type === 'TYPE_MESSAGE') messages.add(kindOf(field));
     const kinds = fields.map((field) => `${field.name}: '${kindOf(field)}'`);
-    if (kinds.length > 0) rows.push(`  ${type.name}: { ${kinds.join(', ')} },\n`);
+    if (kinds.length > 0) rows.push(`  ${name}: { ${kinds.join(', ')} },\n`);
   }
   return `// Generated from proto/ by scripts/field-kinds.js.\n\nexport const fieldKinds = {\n${rows.sort().join('')}} as const;\n`;
 }

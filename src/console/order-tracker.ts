@@ -11,6 +11,7 @@ import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { findRecords } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
+import { nullIfRpcError } from '#operations/cluster-client/refusals.js';
 import { withLiftingAdvice } from '#operations/operator/orders/lifting-orders.js';
 import { submitSigned, type CommittedOrder } from '#operations/operator/submit-order.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -45,11 +46,8 @@ export class OrderTracker {
   async follow(connection: Connection, id: string): Promise<OrderResult> {
     const undecided = this.#undecided.get(id);
     if (undecided === undefined) throw new Refusal('NOT_FOUND', 'this console follows no such order');
-    const decision = await fetchDecision(connection, undecided).catch((error: unknown) => {
-      // A failure of this attempt says nothing about the earlier ones.
-      if (error instanceof RpcError) return null;
-      throw error;
-    });
+    // A failure of this attempt says nothing about the earlier ones.
+    const decision = await fetchDecision(connection, undecided).catch(nullIfRpcError);
     if (decision === null) return { outcome: 'unknown', id };
     if (!(decision instanceof RpcError)) return decision;
     const { order } = undecided.signed;
@@ -94,14 +92,7 @@ async function findRecord(
   const log = openLog(connection);
   const end = await log.size();
   const filter = { person: signed.signer };
-  const records = await findRecords(log, {
-    filter,
-    start: logSize,
-    end,
-    limit: end,
-    newest: false,
-    requiresEnd: true,
-  });
+  const records = await findRecords(log, { filter, start: logSize, end, requiresEnd: true });
   const found = records.find(({ leaf }) => {
     const statement = recordOf(leaf)?.get('statement');
     return statement instanceof Uint8Array && equalBytes(statement, signed.statement);

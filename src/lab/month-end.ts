@@ -88,7 +88,7 @@ async function confirmersOf(
   },
 ): Promise<readonly string[]> {
   const { subscriber, month, start, end } = wanted;
-  const query = { filter: { type: 'reportConfirmed' }, start, end, limit: 256, newest: false };
+  const query = { filter: { type: 'reportConfirmed' }, start, end, limit: 256 };
   return (await findRecords(openLog(cluster.operator), query)).flatMap(({ leaf }) => {
     const record = recordAs('reportConfirmed', recordOf(leaf));
     return record?.subscriber === subscriber && record.month === month ? (record.node ?? []) : [];

@@ -29,20 +29,13 @@ export async function readLatestAudits(
 
 async function searchLog(log: Log, device: string, end: number): Promise<LatestAudits> {
   const ofType = (type: string) => ({ device, types: [type] });
-  const [last] = await findRecords(log, {
-    filter: ofType('certificate'),
-    start: 0,
-    end,
-    limit: 1,
-    newest: true,
-  });
+  const [last] = await findRecords(log, { filter: ofType('certificate'), end, limit: 1, newest: true });
   const certificate = last === undefined ? null : readCertificateRecord(last.leaf);
   const later = await findRecords(log, {
     filter: ofType('measurement'),
     start: certificate?.measurement ?? 0,
     end,
     limit: MOST_BEFORE_FAILURE,
-    newest: false,
   });
   const failed = later
     .values()

@@ -13,9 +13,10 @@ import type { Bilingual } from '../view/language.js';
 import type { Matter } from '../view/matters.js';
 import { label } from './instants.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
-import { findRecords, nullIfCatchingUp, type Log } from '#operations/cluster-client/log/log.js';
+import { findRecords, type Log } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
 import type { Answer, Client } from '#operations/cluster-client/messages.js';
+import { nullIfCatchingUp } from '#operations/cluster-client/refusals.js';
 
 type Concern = Answer<'ListConcerns'>['concerns'][number];
 
@@ -158,9 +159,7 @@ export async function matterOfIncident(
 async function findReleaseTime(connection: Connection, device: string, stop: number): Promise<bigint | null> {
   const log = openLog(connection);
   const filter = { type: 'stopRelease', device };
-  const end = await log.size();
-  const search = { filter, start: stop, end, limit: 1, newest: false };
-  const found = await findRecords(log, search).catch(nullIfCatchingUp);
+  const found = await findRecords(log, { filter, start: stop, limit: 1 }).catch(nullIfCatchingUp);
   const [first] = found ?? [];
   return first === undefined ? null : (recordAs('stopRelease', recordOf(first.leaf))?.time ?? null);
 }

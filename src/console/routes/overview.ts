@@ -32,9 +32,10 @@ import {
 } from './matters.js';
 import { checkService } from '#operations/cluster-client/no-service.js';
 import { survey } from '#operations/cluster-client/survey.js';
-import { findRecords, nullIfCatchingUp } from '#operations/cluster-client/log/log.js';
+import { findRecords } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
 import type { Answer, Client } from '#operations/cluster-client/messages.js';
+import { nullIfCatchingUp } from '#operations/cluster-client/refusals.js';
 
 type RegisterEntry = Answer<'ListEntries'>['entries'][number];
 
@@ -195,7 +196,6 @@ async function disruptionsOf(
   const filter = { type: 'clockTransition' };
   const records = await findRecords(openLog(connection), {
     filter,
-    start: 0,
     end,
     limit: MOST_TRANSITIONS,
     newest: true,

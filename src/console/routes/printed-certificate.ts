@@ -5,7 +5,7 @@ import { clusterSource } from '#operations/auditor/evidence/source.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { clientOf } from '#operations/cluster-client/devices.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
+import { nullIfNotFound } from '#operations/cluster-client/refusals.js';
 import { decodeDetails } from '#state-machine/subscribers/details.js';
 import { fileHandler, Refusal, type Handler } from '../route.js';
 import { certificatePdf } from '../view/tsas/evidence-api.js';
@@ -33,11 +33,6 @@ async function fetchSubscriberName(connection: Connection, id: string): Promise<
   const { subscribers } = (await connection.call('ListSubscribers', {})).value;
   const details = subscribers.find(({ subscriber }) => subscriber === id)?.details;
   if (details === undefined || details.length === 0) return null;
-  try {
-    const { body } = await openLog(connection).body(details);
-    return decodeDetails(body)?.name ?? null;
-  } catch (error) {
-    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
-    throw error;
-  }
+  const found = await openLog(connection).body(details).catch(nullIfNotFound);
+  return found && (decodeDetails(found.body)?.name ?? null);
 }

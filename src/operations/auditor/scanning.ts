@@ -23,7 +23,6 @@ import { commonOf } from '#state-machine/records/index.js';
 import {
   bisectByTime,
   findRecords,
-  isCatchingUp,
   type AuditQuery,
   type IndexedLeaf,
   type Log,
@@ -31,6 +30,7 @@ import {
   type RecordSearch,
 } from '../cluster-client/log/log.js';
 import { withinRate } from '../cluster-client/retry.js';
+import { isCatchingUp } from '../cluster-client/refusals.js';
 
 /** The budget of a search whose user would rather wait than go without. A subscriber cannot read the whole log, and gets the refusal. */
 export const WHOLE_LOG = Infinity;

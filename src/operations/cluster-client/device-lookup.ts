@@ -1,9 +1,9 @@
 /** Resolves what a person typed to a device. Commands accept an id, a name, or an unambiguous prefix of either; the nodes know only ids. */
 
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from './connection.js';
 import { usageError, notFoundError } from './errors.js';
 import type { Client } from './messages.js';
+import { nullIfNotFound } from './refusals.js';
 import { normaliseName } from '#platform/files/device-list.js';
 
 type Named = Pick<Client, 'device' | 'identity'>;
@@ -47,13 +47,9 @@ export function selectDevice<T extends Named>(devices: readonly T[], text: strin
 
 /** @throws CliError unless exactly one device matches */
 export async function lookUpDevice({ connection }: ClusterAccess, text: string): Promise<Client> {
-  try {
-    const { value } = await connection.call('ListClients', { device: normaliseName(text) });
-    const [found] = value.clients;
-    if (found !== undefined && value.clients.length === 1) return found;
-  } catch (error) {
-    if (!(error instanceof RpcError) || error.reason !== 'NOT_FOUND') throw error;
-  }
+  const named = await connection.call('ListClients', { device: normaliseName(text) }).catch(nullIfNotFound);
+  const [found, ...others] = named?.value.clients ?? [];
+  if (found !== undefined && others.length === 0) return found;
   const { value } = await connection.call('ListClients', { device: '' });
   return selectDevice(value.clients, text);
 }

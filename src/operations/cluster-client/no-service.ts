@@ -1,11 +1,11 @@
 /** Finds out whether a subscriber is without service through the TAA's fault. A node tells a subscriber neither its leader nor its faults. */
 
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from './connection.js';
 import { hasLapsed } from './device-troubles.js';
 import { deviceOf } from './devices.js';
 import { servesTime, type Survey } from './survey.js';
 import type { Client } from './messages.js';
+import { nullIfRpcError } from './refusals.js';
 
 export interface CheckedSurvey extends Survey {
   /** The TAA is out of service. Always false for staff, who see the cause itself. */
@@ -40,8 +40,6 @@ async function isWithoutService(
   if (areNodesSound && !owedService.some((client) => hasLapsed(deviceOf(client, survey)))) return false;
   // A late checkpoint must not mark the page's other data as old.
   const probe = connection.forTask();
-  await probe.call('GetCheckpoint', {}).catch((error: unknown) => {
-    if (!(error instanceof RpcError)) throw error;
-  });
+  await probe.call('GetCheckpoint', {}).catch(nullIfRpcError);
   return probe.possiblyOld !== null;
 }

@@ -7,12 +7,11 @@ import { hexOf } from '#base/bytes.js';
 import { hasFeature } from '#evidence/features.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { decodeUnits } from '#evidence/moment/units.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { fetchClients, fetchCurrentStatus } from '../cluster-client/answers.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';
-import { findRecords, type Log } from '../cluster-client/log/log.js';
+import { findRecords, bodyOrNull, type Log } from '../cluster-client/log/log.js';
 import { openLog } from '../cluster-client/log/open-log.js';
 import type { Client } from '../cluster-client/messages.js';
 import { isPlainClock } from './plain-clock.js';
@@ -82,14 +81,7 @@ async function isFirstChoice({ connection }: ClusterAccess, client: UnitHolder['
 
 /** Each key that a device has ever had, in hexadecimal. Only the log knows the keys of removed units. */
 async function fetchKindsOfKeys(log: Log): Promise<ReadonlyMap<string, 'recording' | 'ordinary'>> {
-  const end = await log.size();
-  const found = await findRecords(log, {
-    filter: { type: 'units' },
-    start: 0,
-    end,
-    limit: end,
-    newest: false,
-  });
+  const found = await findRecords(log, { filter: { type: 'units' } });
   const changes = found.flatMap(({ leaf }) => recordAs('units', recordOf(leaf)) ?? []);
   const lists = changes.flatMap(({ details }) => details ?? []);
   const kinds = new Map<string, 'recording' | 'ordinary'>();
@@ -104,10 +96,6 @@ async function fetchKindsOfKeys(log: Log): Promise<ReadonlyMap<string, 'recordin
 
 /** An erased list names no key. The cluster still remembers its keys, and refuses to make one of them a recording key. */
 async function fetchKeys(log: Log, list: Uint8Array): Promise<readonly Uint8Array[]> {
-  try {
-    return unitKeysOf(decodeUnits((await log.body(list)).body) ?? []);
-  } catch (error) {
-    if (RpcError.from(error).reason === 'NOT_FOUND') return [];
-    throw error;
-  }
+  const body = await bodyOrNull(log, list);
+  return unitKeysOf((body && decodeUnits(body)) ?? []);
 }

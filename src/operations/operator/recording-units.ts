@@ -55,13 +55,7 @@ export async function isStolenUnitRecording(
     for (const { key, devices } of doubts.filter(({ cause }) => cause === 'unitKey')) {
       const end = await log.size();
       for (const device of devices) {
-        const changes = await findRecords(log, {
-          filter: { type: 'units', device },
-          start: 0,
-          end,
-          limit: end,
-          newest: false,
-        });
+        const changes = await findRecords(log, { filter: { type: 'units', device }, end });
         const recording = changes.flatMap(({ leaf }) => recordAs('units', recordOf(leaf))?.recording ?? []);
         if (key !== null && recording.some((one) => one && equalBytes(one, key))) return true;
       }
@@ -83,13 +77,14 @@ export async function requireNewKeys(
   warn: Warn,
 ): Promise<void> {
   const log = openLog(connected.connection);
-  const find = (type: string, end: number) =>
-    findRecords(log, { filter: { type }, start: 0, end, limit: end, newest: false });
-  const raises = await find('versionRaised', await log.size());
+  const raises = await findRecords(log, { filter: { type: 'versionRaised' } });
   const raise = raises.find(({ leaf }) =>
     introducesFeature(recordAs('versionRaised', recordOf(leaf))?.version, 'tokenLog'),
   );
-  for (const { index, leaf } of await find('units', raise?.index ?? 0)) {
+  for (const { index, leaf } of await findRecords(log, {
+    filter: { type: 'units' },
+    end: raise?.index ?? 0,
+  })) {
     const { details = new Uint8Array(0), device } = recordAs('units', recordOf(leaf)) ?? {};
     const units = await fetchUnits(connected, details).catch((error: unknown) => {
       if (RpcError.from(error).reason !== 'NOT_FOUND') throw error;

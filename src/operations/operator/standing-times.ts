@@ -1,8 +1,8 @@
 /** Tells screens which cluster times are only lower bounds, because the clocks had an outage (src/reporting/history/clock-outages.ts). */
 
 import { taiNs, type TaiNs } from '#base/time/types.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../cluster-client/connection.js';
+import { nullIfRpcError } from '../cluster-client/refusals.js';
 
 export type StandingTimes = Pick<ReadonlySet<bigint>, 'has'>;
 
@@ -13,12 +13,8 @@ const ANY_TIME: StandingTimes = { has: () => true };
 
 /** Never fails for an error of the nodes, because the records themselves must be shown all the same. */
 export async function fetchStandingTimes(connection: Connection): Promise<StandingTimes> {
-  try {
-    return new Set((await connection.call('ListStandingTimes', {})).value.timesTaiNs);
-  } catch (error) {
-    if (!(error instanceof RpcError)) throw error;
-    return ANY_TIME;
-  }
+  const listed = await connection.call('ListStandingTimes', {}).catch(nullIfRpcError);
+  return listed === null ? ANY_TIME : new Set(listed.value.timesTaiNs);
 }
 
 /** The time of a record as a terminal shows it. @param label writes an exact time */

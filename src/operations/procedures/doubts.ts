@@ -19,8 +19,8 @@ import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS, periodText } from '../operator/orders/
 import { fetchCurrentStatus, requireVersion, fetchGenesisMembers } from '../cluster-client/answers.js';
 import type { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import { listDoubts } from '../cluster-client/doubts.js';
-import { nullIfCatchingUp } from '../cluster-client/log/log.js';
 import { openLog } from '../cluster-client/log/open-log.js';
+import { nullIfCatchingUp } from '../cluster-client/refusals.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { Order } from '#state-machine/orders/index.js';

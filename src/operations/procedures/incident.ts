@@ -145,8 +145,7 @@ async function timelineOf(connection: Connection, entry: EntryWithTexts, from: b
   const records: { readonly index: number; readonly leaf: Uint8Array }[] = [];
   const cut: RecordType[] = [];
   for (const type of timelineTypes) {
-    const query = { filter: { type }, start, end, limit: MAX_PER_TYPE + 1, newest: false };
-    const found = await findRecords(log, query);
+    const found = await findRecords(log, { filter: { type }, start, end, limit: MAX_PER_TYPE + 1 });
     if (found.length > MAX_PER_TYPE) cut.push(type);
     records.push(...found.slice(0, MAX_PER_TYPE));
   }

@@ -25,6 +25,7 @@ import {
   fetchGenesisMembers,
   requireVersion,
 } from '../cluster-client/answers.js';
+import { nullIfRpcError } from '../cluster-client/refusals.js';
 import { fetchUnits } from '../operator/units.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../operator/orders/doubt-changes.js';
 import { findTheftStart, type TheftStart } from './theft-start.js';
@@ -218,11 +219,6 @@ async function usesOf(
   const { units, node, retired } = found ?? { units: holders.units, node: null, retired: null };
   const partial = found === null || units.length > MAX_UNIT_DEVICES ? true : undefined;
   return { units: units.slice(0, MAX_UNIT_DEVICES), node, retired, partial };
-}
-
-function nullIfRpcError(error: unknown): null {
-  if (error instanceof RpcError) return null;
-  throw error;
 }
 
 // ---- orders --------------------------------------------------------------------------------------------------------

@@ -135,19 +135,12 @@ async function firstClusterTime(log: Log, size: number): Promise<bigint> {
 
 /** When the device got its first recording unit. Each change of its units is followed by a `standing` record. */
 async function recordingSince(log: Log, device: string, end: number): Promise<bigint | undefined> {
-  for (const { index } of await findRecords(log, {
-    filter: { type: 'units', device },
-    start: 0,
-    end,
-    limit: Infinity,
-    newest: false,
-  })) {
+  for (const { index } of await findRecords(log, { filter: { type: 'units', device }, end })) {
     const [deviceState] = await findRecords(log, {
       filter: { type: 'standing', device },
       start: index,
       end,
       limit: 1,
-      newest: false,
     });
     const record = deviceState === undefined ? null : recordOf(deviceState.leaf);
     if (record !== null && recordingKeysIn(record).length > 0) return commonOf(record).time;

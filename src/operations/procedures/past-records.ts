@@ -12,14 +12,7 @@ export async function recordsOf(
   log: Log,
   filter: { readonly type: string; readonly device?: string },
 ): Promise<readonly NumberedRecord[]> {
-  const end = await log.size();
-  const found = await findRecords(scanning(log, WHOLE_LOG), {
-    filter,
-    start: 0,
-    end,
-    limit: end,
-    newest: false,
-  });
+  const found = await findRecords(scanning(log, WHOLE_LOG), { filter });
   return found.map(({ index, leaf }) => [index, recordOf(leaf) ?? new Map()]);
 }
 

@@ -1,7 +1,7 @@
 /** `taactl doubt confirm --device` and `taactl doubt withdraw --device`: one summary, one question, and then an order for each proposal. */
 
 import { createInterface } from 'node:readline';
-import { approvedLeapTable } from '#operations/cluster-client/approved-leap-table.js';
+import { approvedLeapTable } from '#operations/cluster-client/log/approved-leap-table.js';
 import { lookUpDevice, nameOf } from '#operations/cluster-client/device-lookup.js';
 import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
 import { namesIn } from '#platform/files/device-list.js';

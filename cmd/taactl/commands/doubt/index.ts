@@ -1,7 +1,7 @@
 /** `taactl doubt`: what puts certificates and moments in doubt, and the orders that add, confirm, correct, withdraw or enter it. */
 
 import type { Order } from '#state-machine/orders/index.js';
-import { approvedLeapTable } from '#operations/cluster-client/approved-leap-table.js';
+import { approvedLeapTable } from '#operations/cluster-client/log/approved-leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';

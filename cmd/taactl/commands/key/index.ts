@@ -3,7 +3,7 @@
  * lists the certificates in doubt, and writes a revocation request for a certificate of another CA.
  */
 
-import { approvedLeapTable } from '#operations/cluster-client/approved-leap-table.js';
+import { approvedLeapTable } from '#operations/cluster-client/log/approved-leap-table.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import {

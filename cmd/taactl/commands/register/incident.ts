@@ -1,6 +1,6 @@
 /** `taactl register incident`: reads from the log an incident's timeline, and the certificates that it puts in doubt. */
 
-import { approvedLeapTable } from '#operations/cluster-client/approved-leap-table.js';
+import { approvedLeapTable } from '#operations/cluster-client/log/approved-leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import { searchResultTable, recordJson, warnOfLogScan, decodeLeaf } from '../audit/index.js';

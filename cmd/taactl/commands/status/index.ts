@@ -18,6 +18,7 @@ import {
   type NodeAnswer,
   type StatusAnswer,
 } from '#operations/cluster-client/answers.js';
+import { nullIfRpcError } from '#operations/cluster-client/refusals.js';
 import { statusText } from './text.js';
 
 export function answerJson(answer: NodeAnswer<object>) {
@@ -50,6 +51,7 @@ export const statusCommand = command(
       if (best === undefined)
         throw last !== undefined && 'error' in last ? last.error : new RpcError('UNREACHABLE');
       connection.preferNode(best.node);
+      const waiting = await connection.call('ListWaitingOrders', {}).catch(nullIfRpcError);
       const document = {
         cluster: connection.cluster,
         laboratory: best.laboratory,
@@ -59,8 +61,8 @@ export const statusCommand = command(
         logSize: best.logSize,
         publishedSize: best.publishedSize,
         clusterTimeTaiNs: best.clusterTimeTaiNs,
-        waitingOrders: await waitingOrdersOf(connection),
-        // If no node has supplied the list, one more call tells a program that has none from a failure.
+        waitingOrders: waiting?.value.orders.length ?? null,
+        // If no node has supplied the list, one more call gives the reason.
         expiry: expiry?.map(warningLine) ?? (await expiryLines(connection)),
         nodes: answers.map(statusJson),
       };
@@ -73,16 +75,6 @@ export const statusCommand = command(
     }).catch((error: unknown) => explainNoAnswer(error, session, language));
   },
 );
-
-/** Null if the node is older and knows no such orders. */
-async function waitingOrdersOf(connection: Connection): Promise<number | null> {
-  try {
-    return (await connection.call('ListWaitingOrders', {})).value.orders.length;
-  } catch (error) {
-    if (error instanceof RpcError) return null;
-    throw error;
-  }
-}
 
 const expiryLines = (connection: Connection): Promise<readonly string[]> =>
   fetchExpiryWarnings(connection).then(

@@ -22,6 +22,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import { readAhead } from '../../cluster-client/log/read-ahead.js';
 import type { Log } from '../../cluster-client/log/log.js';
+import { nullIfNotFound } from '../../cluster-client/refusals.js';
 import { exportPath, partialBundlePath, partialTilePath } from '#node/store/archive/layout.js';
 import type { Archive } from '#node/store/archive/reader.js';
 import { ArchiveWriter } from '#node/store/archive/writer.js';
@@ -31,7 +32,6 @@ import { LAST_RUN_FILE, SMALL_LOG, type RecheckOptions } from '#node/store/backu
 import { verifyGenesis, type Genesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import { leafHash, verifyConsistency, verifyInclusion } from '#evidence/log/merkle.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import { ProofError } from '../evidence/leaf-proof.js';
 import type { ProgressCallback } from '../progress.js';
 import { readOwnGenesis, verifyHead, type ArchiveHead } from './head.js';
@@ -263,10 +263,7 @@ async function copyBody(
   hex: string,
 ): Promise<SaltedName | null> {
   const hash = Buffer.from(hex, 'hex');
-  const found = await source.body(hash).catch((error: unknown) => {
-    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
-    throw error;
-  });
+  const found = await source.body(hash).catch(nullIfNotFound);
   if (found === null) return null;
   const { salt, body } = found;
   if (!checkBody({ hash, salt, bytes: body }))

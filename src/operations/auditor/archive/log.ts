@@ -13,7 +13,7 @@ import { commonOf, recordAs } from '#state-machine/records/index.js';
 import { concat, equalBytes, hexOf } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
-import { timeAt, type Log } from '../../cluster-client/log/log.js';
+import { timeAt, bodyOrNull, type Log } from '../../cluster-client/log/log.js';
 import { exportPath, levels, partialTilePath } from '#node/store/archive/layout.js';
 import { Archive } from '#node/store/archive/reader.js';
 import { isContentOf, saltedPath } from '#node/store/backup/files.js';
@@ -149,15 +149,6 @@ async function identityIn(log: Log, statementHash: Uint8Array): Promise<string |
   const statement = await bodyOrNull(log, statementHash);
   const order = statement === null ? undefined : orNull(() => decodeOrderStatement(statement))?.order;
   return order !== undefined && 'identity' in order ? order.identity : null;
-}
-
-async function bodyOrNull(log: Log, hash: Uint8Array): Promise<Uint8Array | null> {
-  try {
-    return (await log.body(hash)).body;
-  } catch (error) {
-    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
-    throw error;
-  }
 }
 
 /**

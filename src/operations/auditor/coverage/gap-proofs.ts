@@ -88,13 +88,7 @@ async function* newestListsFirst(
   size: number,
 ): AsyncGenerator<{ readonly index: number; readonly list: TokenListRecord }> {
   for (let end = size; end > 0;) {
-    const query = {
-      filter: { type: 'tokenList', device },
-      start: 0,
-      end,
-      limit: LISTS_PER_PAGE,
-      newest: true,
-    };
+    const query = { filter: { type: 'tokenList', device }, end, limit: LISTS_PER_PAGE, newest: true };
     const page = await findRecords(scanning(log, WHOLE_LOG), query);
     for (const { index, leaf } of page.toReversed()) {
       const list = tokenListIn(recordOf(leaf));

@@ -13,9 +13,7 @@ export async function recordsOfType<T extends RecordType>(
   type: T,
   start = 0,
 ): Promise<readonly { readonly index: number; readonly fields: StrictRecord<T> }[]> {
-  const end = await log.size();
-  const search = { filter: { type }, start, end, limit: end, newest: false };
-  const found = await findRecords(scanning(log, WHOLE_LOG), search);
+  const found = await findRecords(scanning(log, WHOLE_LOG), { filter: { type }, start });
   return found.map(({ index, leaf }) => ({
     index,
     fields: strictFieldsOf(type, recordOf(leaf) ?? new Map(), index),

@@ -56,7 +56,7 @@ async function firstAnchorsAfter(
 ): Promise<readonly Anchor[]> {
   const byService = new Map<string, Anchor>();
   for (let start = index + 1, end = await log.size(); start < end;) {
-    const search = { filter: { type: 'anchor' }, start, end, limit: 1, newest: false };
+    const search = { filter: { type: 'anchor' }, start, end, limit: 1 };
     const [next] = await findRecords(scanning(log, NEARBY_LEAVES), search);
     if (next === undefined) break;
     start = next.index + 1;

@@ -44,6 +44,7 @@ import { checkpointFields, checkpointIn, fetchProvenLeaf } from './leaf-proof.js
 import { receiptUnder, witnessedCheckpoint } from './receipt.js';
 import { TokenListFinder } from './lists/token-lists.js';
 import type { Log, FetchedCheckpoint } from '../../cluster-client/log/log.js';
+import { nullIfNotFound } from '../../cluster-client/refusals.js';
 
 export interface MomentFiles {
   readonly bracket: Uint8Array;
@@ -352,12 +353,5 @@ function unitHashes({ chosen, nearest, standings, moment }: BracketSearch): read
 }
 
 /** Null if the device has no units, or if their detached body was erased. */
-async function readUnits(reader: Log, hash: Uint8Array | null): Promise<SaltedUnits | null> {
-  if (hash === null) return null;
-  try {
-    return await reader.body(hash);
-  } catch (error) {
-    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
-    throw error;
-  }
-}
+const readUnits = async (reader: Log, hash: Uint8Array | null): Promise<SaltedUnits | null> =>
+  hash && (await reader.body(hash).catch(nullIfNotFound));

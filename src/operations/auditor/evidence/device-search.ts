@@ -102,8 +102,7 @@ export class DeviceSearch {
   /** No record of the device precedes this leaf. Registrations are rare, so the index finds one quickly. */
   async #findRegistration(): Promise<number> {
     const filter = { type: 'registration', device: this.device };
-    const end = await this.#log.size();
-    const [found] = await findRecords(this.#log, { filter, start: 0, end, limit: 1, newest: false });
+    const [found] = await findRecords(this.#log, { filter, limit: 1 });
     return found?.index ?? 0;
   }
 }

@@ -6,7 +6,7 @@
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { saltedHash } from '#base/salted-hash.js';
 import { NOT_KEPT, type FetchedDoubts } from '../../cluster-client/doubts.js';
-import { findRecords, type Log, type IndexedLeaf } from '../../cluster-client/log/log.js';
+import { findRecords, type Log } from '../../cluster-client/log/log.js';
 import { hasFeature } from '#evidence/features.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import type { KeyUses } from '#evidence/doubts/causes.js';
@@ -36,7 +36,7 @@ export async function doubtsFileFromLog(
 ): Promise<FetchedDoubts> {
   if (!hasFeature(log.stateMachine.stateMachineVersion(), 'doubts')) return NOT_KEPT;
   const end = Math.min(log.published, (log.stateMachine.doubts().lastRoot?.leaf ?? -1) + 1);
-  const question = { filter: { type: 'doubtRoot' }, start: 0, end, limit: 1, newest: true };
+  const question = { filter: { type: 'doubtRoot' }, end, limit: 1, newest: true };
   const [last] = await findRecords(log, question);
   const root = last === undefined ? null : readDoubtRootRecord(last.leaf);
   if (last === undefined || root === null) return NO_ROOT;
@@ -61,7 +61,7 @@ const NO_ROOT: FetchedDoubts = {
  */
 export async function doubtsFromLog(log: Log, size: number, first: readonly Issuer[]): Promise<DoubtsInLog> {
   const found = new DoubtsInLog(first);
-  for (const { index, leaf } of await recordsOfTypes(log, size, doubtRecordTypes))
+  for (const { index, leaf } of await findRecords(log, { filter: { types: doubtRecordTypes }, end: size }))
     found.inspect(index, recordOf(leaf) ?? new Map());
   for (const hash of found.unreadUnits()) found.keys.learnUnits(hash, await bodyOf(log, hash));
   return found;
@@ -75,14 +75,11 @@ export async function keyUsesFromLog(
   spki: Uint8Array,
 ): Promise<KeyUses> {
   const keys = new KeyHistory(first);
-  for (const { index, leaf } of await recordsOfTypes(log, size, keyRecordTypes))
+  for (const { index, leaf } of await findRecords(log, { filter: { types: keyRecordTypes }, end: size }))
     keys.inspect(index, recordOf(leaf) ?? new Map());
   for (const hash of keys.unreadUnits()) keys.learnUnits(hash, await bodyOf(log, hash));
   return keys.usesOf(spki);
 }
-
-const recordsOfTypes = (log: Log, end: number, types: readonly string[]): Promise<readonly IndexedLeaf[]> =>
-  findRecords(log, { filter: { types }, start: 0, end, limit: Infinity, newest: false });
 
 export async function bodyOf(log: Log, hash: Uint8Array): Promise<Uint8Array> {
   const { salt, body } = await log.body(hash);

@@ -5,7 +5,7 @@ import type { Reason } from '#evidence/reasons/reason.js';
 import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError } from '../../cluster-client/errors.js';
-import { isCatchingUp } from '../../cluster-client/log/log.js';
+import { isCatchingUp } from '../../cluster-client/refusals.js';
 import { SearchCutShort } from './device-search.js';
 
 /** Null unless the error concerns only this token, so that the run can go on. */

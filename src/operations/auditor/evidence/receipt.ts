@@ -20,6 +20,7 @@ import { scanning, WHOLE_LOG } from '../scanning.js';
 import { eachRecord, type Log, type FetchedCheckpoint } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
 import type { Connection } from '../../cluster-client/connection.js';
+import { nullIfNotFound } from '../../cluster-client/refusals.js';
 
 /** A record with its leaf index. */
 export type WithLeafIndex<T> = T & { readonly index: number };
@@ -30,12 +31,8 @@ export async function receiptOf(
   device: string,
   sequence: number,
 ): Promise<Uint8Array> {
-  try {
-    return (await connection.call('GetReceipt', { device, sequence })).value.receipt;
-  } catch (error) {
-    if (!(error instanceof RpcError) || error.reason !== 'NOT_FOUND') throw error;
-    return receiptFromLog(openLog(connection, device), device, sequence);
-  }
+  const kept = await connection.call('GetReceipt', { device, sequence }).catch(nullIfNotFound);
+  return kept?.value.receipt ?? receiptFromLog(openLog(connection, device), device, sequence);
 }
 
 /** Builds the receipt from the two records in the log. @throws as `receiptOf` */

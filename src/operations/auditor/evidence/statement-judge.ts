@@ -13,7 +13,8 @@ import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { strictFieldsOf } from '#state-machine/records/index.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { CliError } from '../../cluster-client/errors.js';
-import { findRecords, nullIfCatchingUp, type Log } from '../../cluster-client/log/log.js';
+import { findRecords, type Log } from '../../cluster-client/log/log.js';
+import { nullIfCatchingUp } from '../../cluster-client/refusals.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   assembleEvidence,
@@ -91,7 +92,7 @@ function rootFinder(log: Log): (day: number) => Promise<CoverageRoot | null> {
   const fetchUpTo = async (day: number): Promise<void> => {
     const end = await log.size();
     for (let start = await log.firstAt(dueAt(day), end); start < end;) {
-      const search = { filter: { type: 'coverageRoot' }, start, end, limit: ROOTS_PER_CALL, newest: false };
+      const search = { filter: { type: 'coverageRoot' }, start, end, limit: ROOTS_PER_CALL };
       // Without a root the judge gives no verdict, and a bracket answers instead.
       const records = await findRecords(log, search).catch(nullIfCatchingUp);
       const found = (records ?? []).map(({ index, leaf }) => ({

@@ -15,10 +15,9 @@ import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { fetchClients } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
-import { findRecords, type Log } from '../../cluster-client/log/log.js';
+import { findRecords, bodyOrNull, type Log } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
 import type { Client } from '../../cluster-client/messages.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
 import type { ProgressCallback } from '../progress.js';
 import { memoize } from './cached-log.js';
@@ -119,8 +118,7 @@ async function ownUnitLists({ connection }: ClusterAccess): Promise<readonly Uni
 }
 
 async function unitListsInIndex(reader: Log): Promise<readonly UnitsOfDevice[]> {
-  const range = { start: 0, end: await reader.size(), limit: Infinity, newest: false };
-  const found = await findRecords(reader, { filter: { type: 'units' }, ...range });
+  const found = await findRecords(reader, { filter: { type: 'units' } });
   return found.map(({ leaf }) => unitListIn(leaf)).filter((list) => list !== null);
 }
 
@@ -171,10 +169,6 @@ async function readDirectory<Device extends { readonly device: string }>(
 
 /** Null if the list is erased. */
 async function readUnits(reader: Log, hash: Uint8Array): Promise<readonly UnitCertificate[] | null> {
-  try {
-    return unitCertificatesIn((await reader.body(hash)).body);
-  } catch (error) {
-    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
-    throw error;
-  }
+  const body = await bodyOrNull(reader, hash);
+  return body && unitCertificatesIn(body);
 }

@@ -25,7 +25,7 @@ export const withIndexedRecords = (scanned: ReportLog, log: Log): ReportLog => (
     const searchEach = async (): Promise<readonly IndexedLeaf[]> => {
       const found: IndexedLeaf[] = [];
       for (const { device, start } of searches) {
-        const search = { filter: { type, device }, start, end: scanned.size, limit: 1, newest: false };
+        const search = { filter: { type, device }, start, end: scanned.size, limit: 1 };
         found.push(...(await findRecords(log, search)));
       }
       return found;

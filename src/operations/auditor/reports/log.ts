@@ -6,9 +6,8 @@ import { recordOf } from '#evidence/log/audit-records.js';
 import type { ReportLog } from '#reporting/reports/derive.js';
 import type { ReadBody } from '#reporting/reports/log-names.js';
 import type { Month } from '#base/time/month.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import type { Log } from '../../cluster-client/log/log.js';
+import { bodyOrNull, type Log } from '../../cluster-client/log/log.js';
 
 export interface ReportSource {
   readonly size: number;
@@ -52,14 +51,7 @@ export async function scannedReportSource(log: Log): Promise<ReportSource> {
     upTo: (size) => scannedLog(read, size),
     document: () => Promise.resolve(null),
     issuer: () => Promise.resolve(''),
-    body: async (hash) => {
-      try {
-        return (await log.body(hash)).body;
-      } catch (error) {
-        if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
-        throw error;
-      }
-    },
+    body: (hash) => bodyOrNull(log, hash),
   };
 }
 

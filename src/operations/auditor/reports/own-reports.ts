@@ -16,11 +16,11 @@ import type { Genesis } from '#evidence/genesis.js';
 import { parseIdentity } from '#evidence/identity.js';
 import { verifyReport, type VerifiedReport } from '#evidence/report-receipt.js';
 import { collectReport } from '#platform/wire/report-parts.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import { fetchClients } from '../../cluster-client/answers.js';
 import type { Answer } from '../../cluster-client/messages.js';
+import { nullIfNotFound } from '../../cluster-client/refusals.js';
 import { fetchUnits } from '../../operator/units.js';
 import type { ReportRecord } from './log.js';
 import type { Language } from '#base/language.js';
@@ -160,16 +160,13 @@ export async function ownNames(
  * @throws CliError if the body does not match the hash
  */
 async function bodyOf({ connection }: ClusterAccess, hash: Uint8Array): Promise<Uint8Array | null> {
-  try {
-    const { value, node } = await connection.call('GetBody', { hash });
-    if (equalBytes(saltedHash(value.salt, value.body), hash)) return value.body;
-    throw new CliError(
-      exitCodes.verificationFailed,
-      'BODY_DIFFERS',
-      `${node} gave another text than the log names`,
-    );
-  } catch (error) {
-    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
-    throw error;
-  }
+  const answer = await connection.call('GetBody', { hash }).catch(nullIfNotFound);
+  if (answer === null) return null;
+  const { value, node } = answer;
+  if (equalBytes(saltedHash(value.salt, value.body), hash)) return value.body;
+  throw new CliError(
+    exitCodes.verificationFailed,
+    'BODY_DIFFERS',
+    `${node} gave another text than the log names`,
+  );
 }

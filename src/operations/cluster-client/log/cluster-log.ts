@@ -7,7 +7,6 @@ import { retrying, THROUGH_RESTART, withinRate } from '../retry.js';
 import {
   bisectByTime,
   LEAVES_PER_CALL,
-  nullIfCatchingUp,
   type AuditQuery,
   type FetchedCheckpoint,
   type IndexedLeaf,
@@ -18,6 +17,7 @@ import {
 } from './log.js';
 import { readAhead } from './read-ahead.js';
 import { pastAuditsOf } from './past-audits.js';
+import { nullIfCatchingUp } from '../refusals.js';
 
 const AUDITS_PER_CALL = 10_000;
 const TOKENS_PER_CALL = 256;

@@ -6,8 +6,8 @@
 
 import { recordOf } from '#evidence/log/audit-records.js';
 import type { PastAuditMessage } from '#platform/wire/past-audits.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import { commonOf } from '#state-machine/records/index.js';
+import { nullIfNotFound } from '../refusals.js';
 
 /**
  * A cluster answers `findPage` and `audits` from its history index, and refuses them with CATCHING_UP while no node has one.
@@ -101,8 +101,18 @@ export interface AuditQuery {
 /** The most leaves that a node sends in one answer. */
 export const LEAVES_PER_CALL = 256;
 
-/** Finds the oldest or the newest records that match a filter, and returns them in ascending order. */
-export async function findRecords(log: Log, search: RecordSearch): Promise<readonly IndexedLeaf[]> {
+/** Finds the records that match a filter, in ascending order. By default, it finds all of them in the whole log. */
+export async function findRecords(
+  log: Log,
+  wanted: Partial<RecordSearch> & Pick<RecordSearch, 'filter'>,
+): Promise<readonly IndexedLeaf[]> {
+  const search = {
+    start: 0,
+    limit: Infinity,
+    newest: false,
+    ...wanted,
+    end: wanted.end ?? (await log.size()),
+  };
   const pages: (readonly IndexedLeaf[])[] = [];
   for (let rest = search; rest.limit > 0 && rest.start < rest.end;) {
     const { entries, next } = await log.findPage(rest);
@@ -135,6 +145,10 @@ export async function* eachRecord(
   }
 }
 
+/** The contents of a detached body; null if it was erased. */
+export const bodyOrNull = (log: Log, hash: Uint8Array): Promise<Uint8Array | null> =>
+  log.body(hash).then(({ body }) => body, nullIfNotFound);
+
 /** Cluster time of a record; 0 if it has none. */
 export const timeAt = (log: Log, index: number): Promise<bigint> => readTime(log.leaves, index);
 
@@ -153,14 +167,4 @@ export async function bisectByTime(leaves: Log['leaves'], time: bigint, size: nu
     else high = middle;
   }
   return low;
-}
-
-/** Whether the nodes refused because none of them has its history index, or the old records, yet. */
-export const isCatchingUp = (error: unknown): error is RpcError =>
-  error instanceof RpcError && error.reason === 'CATCHING_UP';
-
-/** For a caller that can do without the history. Null means "not known", and never "nothing found". */
-export function nullIfCatchingUp(error: unknown): null {
-  if (isCatchingUp(error)) return null;
-  throw error;
 }

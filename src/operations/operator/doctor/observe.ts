@@ -1,10 +1,10 @@
 /** Asks the nodes for everything that the diagnosis needs. A node that does not answer is part of the result. */
 
-import { RpcError } from '#platform/wire/rpc-error.js';
 import { warningsOf } from '#state-machine/expiry/texts.js';
 import { bestView } from '../../cluster-client/answers.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { devicesOf, listClients } from '../../cluster-client/devices.js';
+import { nullIfRpcError } from '../../cluster-client/refusals.js';
 import { expiriesOf } from '../renewal/list.js';
 import { surveyIn, type Situation } from './summary.js';
 
@@ -25,17 +25,12 @@ export async function observe(connection: Connection): Promise<Situation> {
   const [devices, planned] = await Promise.all([
     listClients(connection, survey)
       .then((clients) => devicesOf(connection, clients, survey))
-      .catch(nullIfUnanswered),
-    connection.call('ListInterruptions', {}).catch(nullIfUnanswered),
+      .catch(nullIfRpcError),
+    connection.call('ListInterruptions', {}).catch(nullIfRpcError),
   ]);
   return {
     ...observations,
     devices,
     interruptions: planned?.value.interruptions.filter(({ inForce }) => inForce) ?? [],
   };
-}
-
-function nullIfUnanswered(error: unknown): null {
-  if (error instanceof RpcError) return null;
-  throw error;
 }

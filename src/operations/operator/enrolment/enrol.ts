@@ -128,9 +128,7 @@ export async function awaitsUnits(
   if (units.length === 0) return false;
   const log = openLog(connection);
   const filter = { type: 'units', device: known.device };
-  return (
-    (await findRecords(log, { filter, start: 0, end: await log.size(), limit: 1, newest: true })).length === 0
-  );
+  return (await findRecords(log, { filter, limit: 1, newest: true })).length === 0;
 }
 
 /** @throws IssueRefusedError */

@@ -64,7 +64,7 @@ async function keysOfMembers(access: ClusterAccess, genesis: Genesis): Promise<r
   const followed = membersOf(genesis, members, note);
   if (!followed.ok) throw new Error(followed.detail);
   const filter = { type: 'issuerRenewed' };
-  const renewals = await findRecords(log, { filter, start: 0, end, limit: Infinity, newest: false });
+  const renewals = await findRecords(log, { filter, end });
   const renewed = renewals.map(({ leaf }) => recordAs('issuerRenewed', recordOf(leaf)));
   const chains = await fetchChains(access);
   return followed.membership.members.flatMap(({ id, logKey, issuingKey, tlsKey }): Use[] => [

@@ -3,7 +3,7 @@
 import { causeCodeOf, causeTitle } from '#state-machine/concerns/titles.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { hexOf } from '#base/bytes.js';
-import { approvedLeapTable } from '../../cluster-client/approved-leap-table.js';
+import { approvedLeapTable } from '../../cluster-client/log/approved-leap-table.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';

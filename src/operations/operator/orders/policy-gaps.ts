@@ -76,7 +76,7 @@ const offsetOf = ({
   lastLowNs,
   lastHighNs,
 }: Pick<Client, 'lastVerdict' | 'lastLowNs' | 'lastHighNs'>): bigint | null =>
-  lastVerdict === 'pass' ? widest([-lastLowNs, lastHighNs]) : null;
+  lastVerdict === 'pass' ? widest([0n - lastLowNs, lastHighNs]) : null;
 
 /** The audit policy for devices without exceptions. */
 async function fetchAuditPolicy({ connection }: ClusterAccess): Promise<AuditPolicy> {

@@ -10,9 +10,9 @@ import type { Order } from '#state-machine/orders/index.js';
 import { saltedHash } from '#base/salted-hash.js';
 import type { Connection, ClusterAccess } from '../../cluster-client/connection.js';
 import { isSignedBy, readSignedOrder, type SignedOrder } from '#evidence/orders.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import { fingerprintOf } from '../../cluster-client/answers.js';
+import { nullIfNotFound } from '../../cluster-client/refusals.js';
 import { commonOf } from '#state-machine/records/index.js';
 import { CborReader, isMap } from '#base/cbor-reader.js';
 
@@ -97,13 +97,9 @@ export async function fetchAttachment(connection: Connection, order: Order): Pro
   const { openLog } = await import('../../cluster-client/log/open-log.js');
   const hash = detailsOf(order);
   if (hash === null) return null;
-  try {
-    const { salt, body } = await openLog(connection).body(hash);
-    if (equalBytes(saltedHash(salt, body), hash)) return body;
-  } catch (error) {
-    if (RpcError.from(error).reason === 'NOT_FOUND') return null;
-    throw error;
-  }
+  const found = await openLog(connection).body(hash).catch(nullIfNotFound);
+  if (found === null) return null;
+  if (equalBytes(saltedHash(found.salt, found.body), hash)) return found.body;
   throw new CliError(
     exitCodes.verificationFailed,
     'PROOF_INVALID',

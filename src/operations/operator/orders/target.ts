@@ -1,10 +1,10 @@
 /** Whom an order is about, by the names that people know. The order itself has only a device's opaque id. */
 
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Order } from '#state-machine/orders/index.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import type { Client } from '../../cluster-client/messages.js';
+import { nullIfRpcError } from '../../cluster-client/refusals.js';
 import type { Fields } from './text.js';
 
 export interface Target {
@@ -35,10 +35,7 @@ export function withDevice(order: Order, device: string): Order {
 
 /** Null if the order is about the whole cluster, or no node tells the name. A missing name never keeps an order from being given. */
 export const fetchTarget = (connection: Connection, order: Order): Promise<Target | null> =>
-  targetOf(connection, order).catch((error: unknown) => {
-    if (error instanceof RpcError) return null;
-    throw error;
-  });
+  targetOf(connection, order).catch(nullIfRpcError);
 
 async function targetOf(connection: Connection, order: Order): Promise<Target | null> {
   const device = deviceIn(order);

@@ -4,10 +4,10 @@ import { drillDaysIn, type DrillDays } from '#state-machine/register/drills.js';
 import { type Entry, outcomes, readers, LAST_DAY } from '#state-machine/register/entry.js';
 import { entryKindNames } from '#state-machine/register/kinds.js';
 import { decodeTexts } from '#state-machine/register/texts.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes, usageError, notFoundError } from '../../cluster-client/errors.js';
 import type { Answer } from '../../cluster-client/messages.js';
+import { nullIfNotFound } from '../../cluster-client/refusals.js';
 import { dayText, readDay } from '#platform/files/written-day.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
 
@@ -105,10 +105,7 @@ export async function withTexts(
 ): Promise<EntryWithTexts> {
   if (!entry.textsMissing || entry.texts === null) return entry;
   const { fetchDocument } = await import('../../cluster-client/documents.js');
-  const texts = await fetchDocument(connection, entry.texts).then(decodeTexts, (error: unknown) => {
-    if (RpcError.from(error).reason === 'NOT_FOUND') return null;
-    throw error;
-  });
+  const texts = await fetchDocument(connection, entry.texts).then(decodeTexts, nullIfNotFound);
   if (texts === null) return entry;
   return {
     ...entry,

@@ -15,7 +15,6 @@ export const expiriesOf = (entries: Answer<'ListExpiries'>['expiries']): readonl
       source: entry.source === 'log' || entry.source === 'node' ? entry.source : 'none',
       until: Number(entry.until),
       renewedUntil: Number(entry.renewedUntil),
-      key: entry.key,
       keySince: Number(entry.keySince),
       leaf: Number(entry.leaf),
     };

@@ -84,13 +84,7 @@ async function recordMinutes(access: ClusterAccess, signed: SignedMinutes): Prom
   await requireVersion(connection, order);
   const log = openLog(connection);
   const filter = { type: 'keyCeremony' };
-  const records = await findRecords(log, {
-    filter,
-    start: 0,
-    end: await log.size(),
-    limit: SEARCHED,
-    newest: true,
-  });
+  const records = await findRecords(log, { filter, limit: SEARCHED, newest: true });
   const same = records.find(({ leaf }) => {
     const minutes = recordAs('keyCeremony', recordOf(leaf))?.minutes;
     return minutes !== undefined && equalBytes(decodeSignedMinutes(minutes).body, signed.body);

@@ -105,8 +105,7 @@ async function stopAndRelease(stopping: StopContext): Promise<void> {
   note(`the ${method.name} is on record (leaf ${stop})`);
   const reader = openLog(connection);
   const first = async (type: string, start: number) => {
-    const query = { filter: { type, device }, start, end: await reader.size(), limit: 1, newest: false };
-    return (await findRecords(reader, query))[0]?.index ?? null;
+    return (await findRecords(reader, { filter: { type, device }, start, limit: 1 }))[0]?.index ?? null;
   };
   let isReleased: boolean;
   try {
@@ -138,8 +137,8 @@ async function release(stopping: StopContext, stop: number): Promise<boolean> {
 async function closeIncident(context: DrillContext, stop: number): Promise<void> {
   const { connection, note, order } = context;
   const reader = openLog(connection);
-  const query = { filter: { type: 'incident' }, start: stop, limit: 1, newest: false };
-  const [found] = await findRecords(reader, { ...query, end: await reader.size() });
+  const query = { filter: { type: 'incident' }, start: stop, limit: 1 };
+  const [found] = await findRecords(reader, query);
   const record = found === undefined ? null : recordOf(found.leaf);
   const incident = recordAs('incident', record);
   const number = incident?.because === stop ? incident.entry : undefined;

@@ -178,7 +178,7 @@ async function queryNodes(connection: Connection) {
   return {
     ...best,
     silentNodes,
-    reports: answers.flatMap(({ clients }) => clients.filter(({ reportedStop }) => reportedStop?.supported)),
+    reports: answers.flatMap(({ clients }) => clients.filter(({ reportedStop }) => reportedStop !== null)),
   };
 }
 

@@ -178,7 +178,6 @@ async function restrictionsBefore(log: Log, device: string, end: number): Promis
     // Keys that were added or restored are records of the type `credential`, too, and have no number.
     const records = await findRecords(scanning(log, WHOLE_LOG), {
       filter: { type, device },
-      start: 0,
       end,
       limit: type === 'measurement' ? 1 : 256,
       newest: true,

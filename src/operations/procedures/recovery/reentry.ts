@@ -41,7 +41,7 @@ async function knownFromLog(connection: Connection): Promise<Known> {
   const log = openLog(connection);
   const { found, size } = await fetchDoubtsInLog(connection, () => undefined);
   for (const hash of found.keys.unreadUnits()) found.keys.learnUnits(hash, await bodyOf(log, hash));
-  const query = { filter: { type: 'keyCompromised' }, start: 0, end: size, limit: size, newest: false };
+  const query = { filter: { type: 'keyCompromised' }, end: size };
   const keys = (await findRecords(scanning(log, WHOLE_LOG), query)).flatMap(({ leaf }) => keyReportIn(leaf));
   return { doubts: found.doubts(), keys, usedKeys: found.keys.keys(), nodes: found.keys.nodes() };
 }

@@ -5,9 +5,10 @@
 
 import type { CborMap } from '#base/cbor.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import { findRecords, nullIfCatchingUp, type Log } from '../../cluster-client/log/log.js';
+import { findRecords, type Log } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
 import type { Answer } from '../../cluster-client/messages.js';
+import { nullIfCatchingUp } from '../../cluster-client/refusals.js';
 import { strictFieldsOf } from '#state-machine/records/index.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -96,12 +97,6 @@ export async function stateUnlessIndexed(
   log: Log,
   { state, recovery }: SurvivingState,
 ): Promise<SurvivingState['state']> {
-  const probe = {
-    filter: { type: 'recovery' },
-    start: recovery.leaf,
-    end: recovery.leaf + 1,
-    limit: 1,
-    newest: false,
-  };
+  const probe = { filter: { type: 'recovery' }, start: recovery.leaf, end: recovery.leaf + 1, limit: 1 };
   return (await findRecords(log, probe).catch(nullIfCatchingUp))?.length === 1 ? null : state;
 }

@@ -153,7 +153,7 @@ export class ListAnchors {
   readonly #firstOfHour = memoize((hour: bigint, size: number) => this.#log.firstAt(hour * HOUR, size));
 
   readonly #anchorsIn = memoize(async (start: number, end: number): Promise<readonly FoundAnchor[]> => {
-    const query = { filter: { type: 'anchor' }, start, end, limit: Infinity, newest: false };
+    const query = { filter: { type: 'anchor' }, start, end };
     return (await findRecords(scanning(this.#log, WHOLE_LOG), query)).flatMap(({ index, leaf }) => {
       const anchor = readAnchorRecord(index, leaf);
       return anchor === null

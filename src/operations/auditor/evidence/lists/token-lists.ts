@@ -86,7 +86,7 @@ export class TokenListFinder {
     const tokens = searchOfToken(token);
     if (tokens === null) return [];
     const filter = { type: 'tokenList', device: this.#device };
-    const search = { filter, tokens, start: 0, end, limit: Infinity, newest: false };
+    const search = { filter, tokens, end };
     return indexOrScan(
       this.#log,
       async () => {
@@ -158,13 +158,7 @@ async function certifyingInLog(
   end: number,
   now: bigint,
 ): Promise<Certifying | undefined> {
-  const raises = await findRecords(log, {
-    filter: { type: 'versionRaised' },
-    start: 0,
-    end,
-    limit: Infinity,
-    newest: false,
-  });
+  const raises = await findRecords(log, { filter: { type: 'versionRaised' }, end });
   const raise = raises.find(({ leaf }) =>
     introducesFeature(recordAs('versionRaised', recordOf(leaf))?.version, 'outageGrace'),
   );

@@ -3,9 +3,9 @@
 import { builtinLeapTable, parseLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import type { Connection } from './connection.js';
-import { findRecords } from './log/log.js';
-import { openLog } from './log/open-log.js';
+import type { Connection } from '../connection.js';
+import { findRecords } from './log.js';
+import { openLog } from './open-log.js';
 import { commonOf } from '#state-machine/records/index.js';
 
 /**
@@ -16,14 +16,7 @@ export async function approvedLeapTable(connection: Connection): Promise<LeapTab
   const log = openLog(connection);
   if (log.isPartial) return builtinLeapTable;
   try {
-    const question = {
-      filter: { type: 'leapTable' },
-      start: 0,
-      end: await log.size(),
-      limit: 1,
-      newest: true,
-    };
-    const [last] = await findRecords(log, question);
+    const [last] = await findRecords(log, { filter: { type: 'leapTable' }, limit: 1, newest: true });
     const hash = last === undefined ? undefined : commonOf(recordOf(last.leaf)).details;
     if (hash === undefined) return builtinLeapTable;
     const approved = parseLeapTable(
