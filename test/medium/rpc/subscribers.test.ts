@@ -225,7 +225,7 @@ test.serial('subscribers get their own data, and that of others looks as if it d
 test.serial('the status tells a subscriber nothing of sessions, members or warnings', async (t) => {
   const { connection } = await world.serve(t);
   const { value } = await connection.call('GetStatus', {});
-  t.like(value, { node: 'n1', sessions: '0', leader: '', version: '', storageEngine: '' });
+  t.like(value, { node: 'n1', sessions: 0n, leader: '', version: '', storageEngine: '' });
   t.deepEqual(value.nodes, []);
 });
 
