@@ -1,6 +1,7 @@
 /** What certificates, CRLs and OCSP responses have in common: a signed part, extensions and times. */
 
 import { latin1Of } from '#base/bytes.js';
+import { constantContentKey } from '#base/caches/remember.js';
 import { decodeTime, type PosixSeconds } from '#base/calendar.js';
 import { DerError, DerReader, Tag, type DerElement } from '#base/der.js';
 import { oids } from '#base/oids.js';
@@ -34,7 +35,7 @@ export function readSigned(outer: DerReader): SignedParts {
   const results = new Map<string, boolean>();
   const isSignedBy = (spki: Uint8Array): boolean => {
     if ('notJudged' in scheme) return false;
-    const key = latin1Of(spki);
+    const key = constantContentKey(spki);
     const result = results.get(key) ?? isSignedWith(scheme, spki, body.bytes, signature);
     if (result || results.size < MAX_REMEMBERED_KEYS) results.set(key, result);
     return result;
