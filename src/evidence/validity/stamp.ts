@@ -3,6 +3,7 @@
  * who made the token, and nothing about that TSA's clock.
  */
 
+import { rememberingEach } from '#base/caches/remember.js';
 import type { PosixSeconds } from '#base/calendar.js';
 import { oids } from '#base/oids.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
@@ -77,6 +78,10 @@ export class StampValidator {
   /** With the roots. */
   readonly data: ValidationData;
   readonly #graph: CertificateGraph;
+  /** Each token of a TSA asks about the same certificates. */
+  readonly #standingUnder = rememberingEach((issuer: ForeignCertificate) =>
+    rememberingEach((certificate: ForeignCertificate) => standingOf(certificate, issuer, this.data)),
+  );
 
   constructor(roots: readonly ForeignCertificate[], data: ValidationData) {
     this.data = joinData({ ...NO_DATA, certificates: roots }, data);
@@ -202,7 +207,7 @@ export class StampValidator {
   #standingIn(path: Path, height: number): Standing | null {
     const certificate = path[height] as ForeignCertificate;
     const issuer = path[height + 1];
-    if (issuer !== undefined) return standingOf(certificate, issuer, this.data);
+    if (issuer !== undefined) return this.#standingUnder(issuer)(certificate);
     return height === 0 && !isSelfIssued(certificate) ? this.standingOf(certificate) : null;
   }
 

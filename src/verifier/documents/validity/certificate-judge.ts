@@ -6,6 +6,7 @@
  * revocation from it. It never gives a Yes. It gives Valid only if no TAA has anything to say about the token.
  */
 
+import { remembering } from '#base/caches/remember.js';
 import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
@@ -75,9 +76,22 @@ interface DocumentData {
   readonly unfetched: ReadonlyMap<Stamp, string>;
 }
 
+/** A folder has the stamps of only a few TSAs. */
+const MAX_REMEMBERED_VALIDATORS = 16;
+
 export class CertificateJudge {
   readonly #context: CertificateContext;
   readonly #crls: FetchedCrls | null;
+  /** The documents of one TSA carry the same certificates, so they share the search for paths among the reader's roots. */
+  readonly #validatorWith = remembering(
+    (carried: ValidationData) =>
+      new StampValidator(this.#context.roots ?? [], joinData(this.#context.validationData, carried)),
+    ({ certificates, crls, responses }) =>
+      [...certificates, ...crls, ...responses].map(({ id }) => id).join(),
+    MAX_REMEMBERED_VALIDATORS,
+    // A CRL may take much memory.
+    ({ crls }) => (crls.length > 0 ? MAX_REMEMBERED_VALIDATORS : 1),
+  );
 
   constructor(context: CertificateContext) {
     this.#context = context;
@@ -90,10 +104,11 @@ export class CertificateJudge {
     for (const { finding, clock } of clocked)
       if (clock !== null && isStamp(finding)) clocks.set(finding, clock);
     const carried = readCarried([...clocked.map(({ finding }) => finding), ...signatures]);
-    const data = joinData(this.#context.validationData, carried);
-    const { roots, hasUnreadValidationData } = this.#context;
-    if (roots === undefined && !hasRevocationData(data) && !hasUnreadValidationData) return clocked;
-    const document = await this.#withFetched([...clocks.keys()], data);
+    const { roots, validationData, hasUnreadValidationData } = this.#context;
+    const mayRevoke =
+      hasRevocationData(validationData) || hasRevocationData(carried) || hasUnreadValidationData;
+    if (roots === undefined && !mayRevoke) return clocked;
+    const document = await this.#withFetched([...clocks.keys()], this.#validatorWith(carried));
     const judged = new Map<StampFinding, ClockVerdict>();
     // Only stamps that are judged already can cover another, so no two stamps vouch for each other.
     const newestFirst = [...clocks].reverse().sort(([a], [b]) => Number(b.time - a.time));
@@ -107,12 +122,11 @@ export class CertificateJudge {
   }
 
   /** Asks even if the document has current data, because a thief would embed the last clean CRL. */
-  async #withFetched(stamps: readonly Stamp[], data: ValidationData): Promise<DocumentData> {
+  async #withFetched(stamps: readonly Stamp[], validator: StampValidator): Promise<DocumentData> {
     const { roots = [], now } = this.#context;
-    const validator = new StampValidator(roots, data);
     const unfetched = new Map<Stamp, string>();
     if (this.#crls === null) return { validator, unfetched };
-    const all = [data];
+    const all = [validator.data];
     for (const stamp of stamps)
       for (const certificate of validator.certificatesToClear(stamp.token)) {
         const fetched = await this.#crls.fetchFor(certificate, validator.issuersOf(certificate), now);
