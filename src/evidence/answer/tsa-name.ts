@@ -1,5 +1,6 @@
 /** Finds the name of a TSA. Records name a device only by an opaque id, so an offline verifier takes the name from the certificates of the TSA's units. */
 
+import { rememberingEach } from '#base/caches/remember.js';
 import { DerError, DerReader, Tag } from '#base/der.js';
 import type { JudgedMoment } from '../moment/index.js';
 
@@ -8,10 +9,14 @@ export function tsaNameIn({ signer, units }: JudgedMoment): string | null {
   return unitName(signer?.registered === true ? signer.unit : units[0]);
 }
 
-export function unitName(unit: { readonly subject: Uint8Array } | undefined): string | null {
-  const names = attributesOf(unit?.subject).filter(([type]) => type === 'O' || type === 'CN');
+export const unitName = (unit: { readonly subject: Uint8Array } | undefined): string | null =>
+  unit === undefined ? null : nameInSubject(unit.subject);
+
+/** Each token of a unit asks for the same name. */
+const nameInSubject = rememberingEach((subject: Uint8Array): string | null => {
+  const names = attributesOf(subject).filter(([type]) => type === 'O' || type === 'CN');
   return names.length === 0 ? null : names.map(([, value]) => value).join(', ');
-}
+});
 
 /** In the order of the certificate, as OpenSSL prints it. */
 export const distinguishedName = (subject: Uint8Array): string =>
@@ -32,8 +37,7 @@ const shortNames: Readonly<Record<string, string>> = {
 const BMP_STRING = 0x1e;
 
 /** Returns the attributes up to the first malformed one: certificates of other authorities may hold anything there. */
-function attributesOf(subject: Uint8Array | undefined): readonly (readonly [type: string, value: string])[] {
-  if (subject === undefined) return [];
+function attributesOf(subject: Uint8Array): readonly (readonly [type: string, value: string])[] {
   const attributes: [string, string][] = [];
   try {
     for (const name = DerReader.whole(subject, Tag.sequence); !name.done;)
