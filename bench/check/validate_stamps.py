@@ -1,6 +1,7 @@
-"""Validates the document time-stamp of each PDF in a folder with pyHanko, in one process, and prints how many are valid."""
+"""Validates the document time-stamp of each PDF in a folder with pyHanko, in one process, and prints how many are valid, and its processor time."""
 
 import sys
+import time
 from datetime import timedelta
 from pathlib import Path
 
@@ -22,4 +23,4 @@ for path in sorted(Path(folder).glob("*.pdf")):
     with path.open("rb") as file:
         status = validate_pdf_timestamp(PdfFileReader(file).embedded_signatures[0], context)
         valid += status.intact and status.valid and status.trusted
-print(valid)
+print(valid, time.process_time())

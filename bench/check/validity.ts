@@ -1,4 +1,4 @@
-/** `taactl check --roots` beside pyHanko, on the same PDFs with the same roots and CRLs, and then alone with a very long CRL. */
+/** `taactl check --roots` beside pyHanko, on the same PDFs with the same roots and CRLs, and then alone with a very long CRL. All seconds are processor time. */
 
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { invoiceOf } from '../../test/support/verifier/validity.js';
 import { BenchError } from '../support/errors.js';
 import { print, ratiosTo } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
-import { TAACTL, timed } from './timed.js';
+import { TAACTL, timed, timedScript } from './timed.js';
 
 const CRL_ENTRIES = { usual: 100, long: 100_000 } as const;
 /** With the invoice and its stamp, this makes 100 kB. */
@@ -46,16 +46,17 @@ export async function measureValidity(
   // The exit code is 0 only if every document is Valid.
   const check = async (crl: string): Promise<number> => {
     const evidence = [...given, crl].flatMap((file) => ['--evidence', file]);
-    return (await timed(process.execPath, [TAACTL, 'check', documents, '--roots', roots, ...evidence]))
-      .seconds;
+    return (await timedScript(TAACTL, ['check', documents, '--roots', roots, ...evidence])).cpuSeconds;
   };
   const pyhanko = async (): Promise<number> => {
     const script = join(findPackageRoot(), 'bench/check/validate_stamps.py');
-    const { seconds, output } = await timed(python, [script, documents, roots, ...given, usual]);
-    if (Number(output) !== files)
-      throw new BenchError(`pyHanko finds ${output.trim()} of ${files} PDFs valid`);
-    return seconds;
+    const { output } = await timed(python, [script, documents, roots, ...given, usual]);
+    const [valid, cpuSeconds = 0] = output.split(' ').map(Number);
+    if (valid !== files) throw new BenchError(`pyHanko finds ${valid} of ${files} PDFs valid`);
+    return rounded(cpuSeconds);
   };
+  // The first run fills the code cache of taactl, as Python has its compiled files already.
+  await check(usual);
   for (let round = 0; round < rounds; round++) {
     const seconds = await check(usual);
     const longCrlRatio = rounded((await check(long)) / seconds);
