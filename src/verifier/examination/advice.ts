@@ -150,12 +150,19 @@ const needsCrl = ({ reasonCodes, next }: DocumentResult): boolean =>
 const lacksOnlyDate = ({ next, integrity }: DocumentResult): boolean =>
   next === 'askSender' && isMatching(integrity);
 
+const failsItsStampFile = (document: DocumentResult): boolean =>
+  document.next === 'askSender' && unmatchedStampFiles(document).length > 0;
+
 export function stepsFor(documents: readonly DocumentResult[], now: TaiNs): readonly Advice[] {
   const others = documents.filter((one) => !needsCrl(one) && !lacksOnlyDate(one));
+  // A PDF holds its stamp, so it must not share the step of a document whose stamp file may be the wrong one.
+  const mismatched = others.filter(failsItsStampFile);
+  const rest = others.filter((one) => !failsItsStampFile(one));
   const ofDates = listSteps(documents.filter(lacksOnlyDate), now);
   const ofCrls = listSteps(documents.filter(needsCrl), now);
   const ofTaas = [
-    ...listSteps(others, now),
+    ...listSteps(rest, now),
+    ...listSteps(mismatched, now),
     ...ofDates.map((step) => ({ ...step, isIntact: true as const })),
   ];
   return [

@@ -7,6 +7,7 @@ import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/gen
 import type { PoolOptions } from '#evidence/proof/pool.js';
 import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { isSelfIssued } from '#evidence/validity/certificate.js';
 import type { CheckOptions } from '../documents/check.js';
 import type { TaaEvidence } from '../documents/combine-taas.js';
 import { examineFolder } from '../documents/examine-folder.js';
@@ -17,6 +18,7 @@ import { trustedTaa, type CheckRecord, type Circumstances } from '../documents/r
 import type { IsUnfetched } from '../documents/unfetched.js';
 import { examineDocuments, recordExamination } from '../examination/documents.js';
 import { FileEvidence, type ListFinder } from '../examination/file-evidence.js';
+import { readValidationFiles } from '../examination/validation-files.js';
 import type { PageFile } from './given-files.js';
 import { genesesIn, type BuiltIn } from './outcome.js';
 import { foreignGeneses, type TrustedGenesis } from './trust.js';
@@ -60,8 +62,13 @@ export interface PageCheck
   readonly fetched?: readonly Uint8Array[] | undefined;
 }
 
+export interface PageRecord extends CheckRecord {
+  /** The files with a root certificate that lie among the documents, where it is not trusted, although a stamp may need it. */
+  readonly looseRoots?: readonly string[];
+}
+
 export interface CheckedOnPage {
-  readonly record: CheckRecord;
+  readonly record: PageRecord;
   /** What the evidence files among the files cover. */
   readonly further: readonly EvidenceSummary[];
   /** The hourly lists that could change an answer, and that `findList` does not have. */
@@ -125,11 +132,21 @@ export async function checkOnPage({
     demandsConfirmed: options.confirmed === true,
   });
   return {
-    record,
+    record: { ...record, looseRoots: await findLooseRoots(record, files) },
     further: examination.summaries,
     unfoundLists: [...evidence.unfoundLists].sort(),
     tokens: [...tokens],
   };
+}
+
+async function findLooseRoots(record: CheckRecord, files: readonly PageFile[]): Promise<readonly string[]> {
+  if (record.roots !== undefined || !record.documents.some(({ answer }) => answer === 'noEvidence'))
+    return [];
+  const names = new Set(record.renamedEvidence);
+  const { found } = await readValidationFiles(files.filter(({ name }) => names.has(name)));
+  return [...found]
+    .filter(([, { certificates }]) => certificates.some(isSelfIssued))
+    .map(([{ name }]) => name);
 }
 
 /** The page's files remember what is found in them, so the documents that are examined ahead here are not examined again. */

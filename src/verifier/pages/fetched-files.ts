@@ -46,9 +46,12 @@ export interface FailedFetch {
 
 /** What the button would fetch. The evidence files come first, because only they tell which lists are needed. */
 export type Offer = { readonly of: 'evidence' | 'lists'; readonly lists: readonly string[] } &
-  /** `unpublished`: the server has given none of the lists, with these HTTP statuses. `onDisk`: the page was saved, and has no server to ask. */
+  /**
+   * `unpublished`: the server has given none of the lists, with these HTTP statuses. `onDisk`: the page was saved, and has no server to ask.
+   * `outdated`: the server has given everything, but with a warning that newer evidence may exist.
+   */
   (
-    | { readonly state: 'new' | 'onDisk' }
+    | { readonly state: 'new' | 'onDisk' | 'outdated' }
     | { readonly state: 'unpublished'; readonly statuses: readonly number[] }
     | { readonly state: 'failed'; readonly failure: FailedFetch }
   );
@@ -102,7 +105,8 @@ export class FetchedFiles {
     const evidence = this.#evidenceNamesFor(wanted).filter((name) => this.#isDue(name, now));
     const of = evidence.length > 0 ? 'evidence' : 'lists';
     const names = evidence.length > 0 ? evidence : lists;
-    if (names.length === 0) return null;
+    if (names.length === 0)
+      return this.warningsFor(wanted).length > 0 ? { of: 'evidence', lists, state: 'outdated' } : null;
     if (this.#address.startsWith('file:')) return of === 'lists' ? { of, lists, state: 'onDisk' } : null;
     const failure = this.#failureAmong(names);
     if (failure !== undefined) return { of, lists, state: 'failed', failure };
@@ -118,9 +122,11 @@ export class FetchedFiles {
     return this.warningsFor({ tokens: unrecorded, devices: [] }).some(isNotRenewed);
   };
 
-  /** Fetches the index, and then the evidence files, as far as they are due. */
+  /** Fetches the index, and then the evidence files, as far as they are due. After a warning, all of them are due. */
   async fetchEvidence(server: ServerVisit, wanted: Wanted, now: TaiNs): Promise<void> {
-    if (this.#evidenceNamesFor(wanted).length === 0) return;
+    const names = this.#evidenceNamesFor(wanted);
+    if (names.length === 0) return;
+    if (this.warningsFor(wanted).length > 0) for (const name of names) this.#readAt.delete(name);
     await this.#fetch(server, INDEX_NAME, now, (bytes) => this.#takeIndex(bytes));
     for (const { name, device } of this.#tsasOf(wanted))
       await this.#fetch(

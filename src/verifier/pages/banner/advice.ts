@@ -142,10 +142,24 @@ const askAboutDate = bilingual(
   '文書はタイムスタンプと一致していますが、その日付は証明されないため、別のタイムスタンプなど日付を裏付けるものを提供者に請求してください。',
 );
 
-const ifWrongStampFile = bilingual(
-  'The document was compared with this stamp file. If that is the wrong one, add the right one with “Choose files”.',
-  '文書は、このタイムスタンプのファイルと照合しました。ファイルを取り違えた場合は、正しいものを「ファイルを選択」から追加してください。',
+/** An edit looks the same as the stamp file of another document, such as another supplier's `invoice.txt`. */
+const addOwnStampFile = bilingual(
+  'If the document’s own stamp file is missing or was mixed up, add it with “Choose files”; otherwise ask the sender for the original with its stamp, and press “Start again” before you check the new files.',
+  'この文書のタイムスタンプのファイルを追加し忘れたか取り違えた場合は「ファイルを選択」から追加し、そうでなければ原本とそのタイムスタンプを提供者に請求して、届いたら「選択を解除」を押してから検証し直してください。',
 );
+
+const comparedWith = bilingual(
+  'The document was compared with this stamp file.',
+  '文書は、このタイムスタンプのファイルと照合しました。',
+);
+
+const notTrustedAsRoot = bilingual(
+  'A root certificate does not count if it is added like a document. If you trust it, and it is not from the sender, choose it under “More options”, at “Roots of TSAs without a TAA”.',
+  '文書と同じ方法で追加したルート証明書は、信頼の対象になりません。提供者から受け取ったものではなく、自分が信頼する証明書であれば、「詳細設定」の「TAA の時刻監査がない TSA のルート証明書」で選択してください。',
+);
+
+export const stepOfLooseRoots = (files: readonly string[]): Step | null =>
+  files.length === 0 ? null : { text: aboutFiles(files, notTrustedAsRoot), isWhole: true };
 
 const ifTsaWithoutTaa = bilingual(
   'If no TAA audits this TSA, there is no proof file. You can then check the stamp with a root certificate that you trust, under “More options”.',
@@ -196,6 +210,8 @@ export function stepOfAnswer(advice: StepAdvice, means: Means): Step {
   const { step, askAgainAt, publishedAt, missingLists, unmatchedStampFiles = [] } = advice;
   if (advice.isIntact === true) return { text: askAboutDate };
   if (advice.needsCrl === true) return { text: crlText(askAgainAt) };
+  if (step === 'askSender' && unmatchedStampFiles.length > 0)
+    return { text: addOwnStampFile, details: [aboutFiles(unmatchedStampFiles, comparedWith)] };
   const isPublishedLater = publishedAt !== null && (askAgainAt === null || askAgainAt < publishedAt);
   if (awaitsPublication(advice, means))
     return { text: comeBackText(isPublishedLater ? publishedAt : askAgainAt) };
@@ -203,13 +219,12 @@ export function stepOfAnswer(advice: StepAdvice, means: Means): Step {
     const { en, ja } = statusNote(means.offer.statuses);
     return {
       text: bilingual(
-        `The server has not given the TSA’s list for that hour${en}, so ask the sender or the TSA for the proof file (.proof), and add it here.`,
-        `その時間帯の TSA の一覧をサーバから取得できなかったため${ja}、証明ファイル（.proof）を提供者か TSA に請求して、ここに追加してください。`,
+        `The server has not given the TSA’s list for that hour${en}, so press “${means.fetchButton.en}” to try again; if that lasts, ask the sender or the TSA for the proof file (.proof), and add it here.`,
+        `その時間帯の TSA の一覧をサーバから取得できなかったため${ja}、「${means.fetchButton.ja}」を押して再試行し、解消しない場合は、証明ファイル（.proof）を提供者か TSA に請求して、ここに追加してください。`,
       ),
     };
   }
   const details: Bilingual[] = [];
-  if (unmatchedStampFiles.length > 0) details.push(aboutFiles(unmatchedStampFiles, ifWrongStampFile));
   if (step === 'askForProof' && advice.isTsaUnknown === true && means.isPublished)
     details.push(ifTsaWithoutTaa);
   if (isPublishedLater && (step === 'wait' || step === 'fetchEvidence')) {

@@ -8,7 +8,7 @@ import type { Headline } from '../../documents/output/report/markup.js';
 import type { ServerWarning } from '../../fetching/faults.js';
 import type { Offer } from '../fetched-files.js';
 
-/** What the button below the banner does. */
+/** What the button of a step does. */
 export type Action =
   | { readonly is: 'cancel' | 'checkAgain' | 'clearPeriod' }
   | { readonly is: 'remove'; readonly files: readonly string[] };
@@ -20,8 +20,13 @@ export const actionWords: Readonly<Record<Action['is'], Bilingual>> = {
   remove: bilingual('Remove', '外す'),
 };
 
+/** A line below the banner. A later step has a button of its own, because the banner's button acts on other files. */
+export interface Detail extends Bilingual {
+  readonly action?: Action | undefined;
+}
+
 export interface Banner extends Headline {
-  readonly details?: readonly Bilingual[];
+  readonly details?: readonly Detail[];
   readonly action?: Action | undefined;
 }
 
@@ -63,7 +68,7 @@ export function bannerWith(
   const below = [
     ...(step?.details ?? []),
     step?.isWhole === true ? finding : null,
-    ...later.flatMap((one) => [one.text, ...(one.details ?? [])]),
+    ...later.flatMap((one) => [{ ...one.text, action: one.action }, ...(one.details ?? [])]),
     ...details,
   ];
   return {

@@ -15,9 +15,10 @@ import {
 import type { CheckRecord } from '../../documents/record.js';
 import { needsReview, type DocumentResult } from '../../documents/rows.js';
 import { listAdvice, stepsFor, type Advice } from '../../examination/advice.js';
+import type { PageRecord } from '../checking.js';
 import type { Offer } from '../fetched-files.js';
 import type { NoAnswer } from '../outcome.js';
-import { stepOfAdvice } from './advice.js';
+import { stepOfAdvice, stepOfLooseRoots } from './advice.js';
 import { bannerOfNoAnswer } from './audits.js';
 import { bannerWith, type Banner, type Means, type Step } from './banner.js';
 import { fetchStep, notFetched, warningStep } from './fetching.js';
@@ -35,7 +36,7 @@ const oneMoreStep = { tone: 'plain', title: bilingual('One more step', '追加�
 
 /** @param distrust why no TAA is trusted */
 export function bannerOfDocuments(
-  record: CheckRecord,
+  record: PageRecord,
   distrust: NoAnswer | undefined,
   means: Means,
 ): DocumentsBanner {
@@ -89,7 +90,7 @@ function beforeFetching(record: CheckRecord, means: Means): DocumentsBanner | nu
   const { offer } = means;
   const open = documents.filter(({ answer }) => !isCovered(answer));
   if (open.length === 0 || !open.every((one) => awaitsFiles(one, offer))) return null;
-  if (offer?.state === 'unpublished' || offer?.state === 'failed') return null;
+  if (offer !== null && ['unpublished', 'failed', 'outdated'].includes(offer.state)) return null;
   if (contradictionLine(record) !== null || refusedEvidence.size + strayProofs.length > 0) return null;
   const found = bilingual(
     `${counted(open.length, 'document')} ${open.length === 1 ? 'matches its stamp' : 'match their stamps'}.`,
@@ -122,8 +123,8 @@ const hasFittingStamp = ({ integrity }: DocumentResult): boolean =>
   integrity !== 'unchecked' && integrity !== 'altered';
 
 /** The next step belongs to the title: first an edit, which no evidence mends, then whatever a click can bring, and then the rest. */
-function ofResults(record: CheckRecord, means: Means): Banner {
-  const { documents, strayProofs = [] } = record;
+function ofResults(record: PageRecord, means: Means): Banner {
+  const { documents, strayProofs = [], looseRoots = [] } = record;
   const result = resultHeadline(record);
   const isEdited = result.tone === 'bad' || documents.some(needsReview);
   const isAnswered = documents.every(({ next }) => next === 'none');
@@ -142,9 +143,10 @@ function ofResults(record: CheckRecord, means: Means): Banner {
   const ofAnswers = toSteps((one) => !('problem' in one) && !isAboutDocument(one));
   const remarks = toSteps(isRemark).map(({ text }) => text);
   const details = [...remarks, ...remarksOnTotals(record), hiddenLine(record), laboratoryLine(record)];
-  const rest = [...ofProblems, warningStep(means), ...ofAnswers, ...toSteps(isAboutUnstamped)];
+  const ofRoots = byFetching === null ? stepOfLooseRoots(looseRoots) : null;
+  const rest = [...ofProblems, warningStep(means), ofRoots, ...ofAnswers, ...toSteps(isAboutUnstamped)];
   const names = attentionLines(record);
-  const counts = countsLine(record);
+  const counts = countsOfDocuments(record);
 
   if (isEdited) return bannerWith(result, counts, [...ofEdits, byFetching, ...rest], [...names, ...details]);
   // The visitor has asked to hear the TAA, whose files may hold a doubt.
@@ -157,6 +159,12 @@ function ofResults(record: CheckRecord, means: Means): Banner {
   );
   const steps = canFetchingHelp ? [byFetching, ...ofEdits, ...rest] : [...ofEdits, ...rest, byFetching];
   return bannerWith(result, counts, steps, [...names, ...details]);
+}
+
+/** A stamp file without its document has a row in the table, but is no document. Null if there are only such files. */
+function countsOfDocuments(record: CheckRecord): Bilingual | null {
+  const documents = record.documents.filter(({ answer }) => answer !== 'contentMissing');
+  return documents.length === 0 ? null : countsLine({ ...record, documents });
 }
 
 const warned = (title: Bilingual): Pick<Headline, 'tone' | 'title'> => ({ tone: 'doubt', title });
@@ -173,7 +181,7 @@ function withoutTrust(record: CheckRecord, distrust: NoAnswer, means: Means): Do
   const { title, lead } = request;
   const reason = bilingual(`${title.en}. ${lead.en}`, `${title.ja}。${lead.ja}`);
   return {
-    ...bannerWith(result, countsLine(record), steps, [...attentionLines(record), reason]),
+    ...bannerWith(result, countsOfDocuments(record), steps, [...attentionLines(record), reason]),
     showsReport: true,
   };
 }

@@ -68,16 +68,30 @@ const evidenceFailure = bilingual(
   'サーバから最新の証拠を取得できませんでした。最近の異常や盗難の報告が反映されていない可能性があります。',
 );
 
+const evidenceOutdated = bilingual(
+  'The button asks the server again for newer evidence.',
+  'ボタンを押すと、より新しい証拠がないかをサーバにもう一度問い合わせます。',
+);
+
+/** An object store answers 403 for a list that is not published, and so does a firewall for a list that is. */
+const whomToTell = (statuses: readonly number[]): Bilingual =>
+  statuses.includes(403)
+    ? bilingual('your network’s administrator or the TAA', 'ネットワークの管理者か TAA')
+    : bilingual('the TAA', 'TAA');
+
 /** The text beside the button. */
 export function offerText(offer: Offer): Bilingual {
   const { of, lists, state } = offer;
+  if (state === 'outdated') return evidenceOutdated;
   if (of === 'evidence') return state === 'failed' ? evidenceFailure : evidenceRequest;
   const listed = abridged(lists);
   const need = bilingual(
     `Your stamps need ${lists.length} of the TSA’s hourly lists.`,
     `検証には、TSA の 1 時間ごとの一覧が ${lists.length} 個必要です。`,
   );
-  const status = statusNote(offer.state === 'unpublished' ? offer.statuses : []);
+  const statuses = offer.state === 'unpublished' ? offer.statuses : [];
+  const status = statusNote(statuses);
+  const whom = whomToTell(statuses);
   const advice = {
     new: bilingual(
       'Fetching shows the server of this page the hours of your stamps. Your files and their names are not sent.',
@@ -85,8 +99,8 @@ export function offerText(offer: Offer): Bilingual {
     ),
     failed: null,
     unpublished: bilingual(
-      `The server has not given them${status.en}. A list is published within four days of its hour, so tell the TAA if your stamps are older. The button asks again.`,
-      `サーバから取得できませんでした${status.ja}。一覧は 4 日以内に公開されるため、それより古いタイムスタンプの場合は TAA に連絡してください。ボタンを押すと、もう一度問い合わせます。`,
+      `The server has not given them${status.en}. A list is published within four days of its hour, so tell ${whom.en} if your stamps are older. The button asks again.`,
+      `サーバから取得できませんでした${status.ja}。一覧は 4 日以内に公開されるため、それより古いタイムスタンプの場合は、${whom.ja} に連絡してください。ボタンを押すと、もう一度問い合わせます。`,
     ),
     onDisk: bilingual(
       `Download ${listed} from the folder where this page is published, and add the files here.`,

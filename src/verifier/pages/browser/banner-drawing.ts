@@ -1,11 +1,12 @@
 // Draws the banner of the page for checking, the button that takes its step, and the details below both.
 
 import type { Section } from '#evidence/messages/text.js';
-import { actionWords, type Action, type Banner } from '../banner/banner.js';
+import { actionWords, type Action, type Banner, type Detail } from '../banner/banner.js';
 import { element, language, requireElement, show } from './drawing.js';
 
 const button = requireElement('#action');
 let shownAction: Action | undefined;
+let act: ((action: Action) => void) | undefined;
 
 export function drawBanner(
   { tone, title, lead, details = [], action }: Banner,
@@ -19,10 +20,21 @@ export function drawBanner(
   if (button.textContent !== label) button.textContent = label;
   const list = requireElement('#remarks');
   list.hidden = details.length === 0;
-  list.replaceChildren(...details.map((detail) => element('li', {}, detail[language()])));
+  list.replaceChildren(...details.map(itemOf));
+}
+
+function itemOf(detail: Detail): HTMLElement {
+  const { action } = detail;
+  const item = element('li', {}, detail[language()]);
+  if (action === undefined) return item;
+  const own = element('button', { type: 'button' }, actionWords[action.is][language()]);
+  own.addEventListener('click', () => act?.(action));
+  item.append(' ', own);
+  return item;
 }
 
 export function whenActed(onAction: (action: Action) => void): void {
+  act = onAction;
   button.addEventListener('click', () => {
     if (shownAction !== undefined) onAction(shownAction);
   });

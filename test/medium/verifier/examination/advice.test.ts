@@ -57,7 +57,7 @@ test('with the token forgotten, cut off or wrong, the page names the token, and 
   for (const [files, advice] of cases) {
     const lead = await leadOf(reader, { 'a.txt': invoice, 'a.txt.proof': proof, ...files });
     t.regex(lead, advice);
-    t.notRegex(lead, /a\.txt\.proof|Ask the sender for the original/);
+    t.notRegex(lead, /a\.txt\.proof|[Aa]sk the sender for the original/);
   }
 });
 
@@ -99,7 +99,7 @@ test('an altered document with its own token and proof is sent back, and its rep
   const { reader, token, proof } = await story();
   t.regex(
     await leadOf(reader, { 'a.txt': second, 'a.tsr': token, 'a.txt.proof': proof }),
-    /Ask the sender for the original.*press “Start again”/,
+    /ask the sender for the original.*press “Start again”/,
   );
 });
 
@@ -246,4 +246,21 @@ test('nobody is asked for the original of a document whose date alone is in doub
   const lead = await leadOf(new Reader(scene.genesis, scene.now), files);
   t.regex(lead, /^a\.txt: The document matches its stamp, but its date is not proven/m);
   t.notRegex(lead, /original/);
+});
+
+test('the banner says that the own stamp file of a second supplier’s document may be missing', async (t) => {
+  const { reader, token } = await story();
+  const { banner } = await reader.checkOnPage({ 'a.txt': invoice, 'a.txt.tsr': token }, { 'a.txt': second });
+  t.is(banner?.tone, 'bad');
+  t.regex(banner?.lead.en ?? '', /a \(2\)\.txt.: If the document’s own stamp file is missing/);
+  t.regex(banner?.lead.ja ?? '', /a \(2\)\.txt.：この文書のタイムスタンプのファイルを追加し忘れた/);
+});
+
+test('the banner does not count a stamp file as a document', async (t) => {
+  const { reader, token, proof, secondToken } = await story();
+  const files = { 'a.txt': invoice, 'a.tsr': token, 'a.txt.proof': proof, 'b.tsr': secondToken };
+  const lead = await leadOf(reader, files);
+  t.regex(lead, /^1 document: 1 Yes, by audits\.$/m);
+  t.regex(lead, /^No document: b\.tsr$/m);
+  t.notRegex(await leadOf(reader, { 'a.tsr': token, 'b.tsr': secondToken }), /\d documents?:/);
 });

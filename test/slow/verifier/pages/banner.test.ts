@@ -363,3 +363,17 @@ test.serial('the table shows the problems first, and further documents on demand
   t.is(await rows.count(), 12);
   t.true(await page.getByRole('button', { name: 'Next documents' }).isDisabled());
 });
+
+test.serial('the button of a later step removes the file of that step, and no other', async (t) => {
+  const { invoice, order, genesis, nowMs } = await stampDocuments(t);
+  const { page, giveFolder, shows } = await openPage(t, nowMs, genesis);
+  await giveFolder('sent', {
+    ...asInvoice(invoice),
+    'order.tsr': order.token,
+    'note.txt': bytesOf('a note'),
+  });
+  await shows('doubt', /order\.tsr.*press “Remove”.*note\.txt.*press “Remove”/s);
+  t.deepEqual(await barriersOf(page), []);
+  await page.locator('#remarks li', { hasText: 'note.txt' }).getByRole('button', { name: 'Remove' }).click();
+  await shows('doubt', /order\.tsr.*press “Remove”.*1 document: 1 Yes/s);
+});

@@ -137,7 +137,7 @@ test.serial(
     await button.click();
     await says('on record since');
     await give({ 'b.tsr': tsa.token });
-    await says('2 No document');
+    await says('without a document: 2 Yes');
     t.deepEqual(await page.locator('#rows td:nth-child(3) strong').allTextContents(), ['Yes', 'Yes']);
     t.is(await page.locator('#verdict.good, #rows .good').count(), 0);
   },
@@ -243,7 +243,7 @@ test.serial(
   async (t) => {
     const { token, ofOther, page, give, says, button } = await visitFolder(t);
     await give({ 'contract.txt': bytesOf('a contract'), 'receipt.tsr': ofOther });
-    await says('1 No stamp; 1 No document');
+    await says('1 document: 1 No stamp');
     t.notRegex(await page.locator('main').innerText(), /press “Fetch/);
     await page.getByRole('button', { name: 'Remove: receipt.tsr' }).click();
     await give({ 'contract.txt.tsr': ofOther });
@@ -292,5 +292,37 @@ test.serial(
       await page.locator('#remarks').innerText(),
       /root certificate that you trust, under “More options”/,
     );
+  },
+);
+
+test.serial("after outdated evidence, the folder's page can fetch again at once", async (t) => {
+  const { tsa, invoice, site, page, give, says, button } = await visitFolder(t);
+  tsa.idle(10).tsa.audit();
+  await page.clock.setFixedTime(tsa.now);
+  await give({ 'invoice.pdf': invoice });
+  await button.click();
+  await page.locator('#verdict').getByText('has not been renewed').waitFor();
+  await says('The button asks the server again');
+  site.files.set(EVIDENCE, await evidenceFileOf(tsa.tsa));
+  await button.click();
+  await page.locator('#verdict.good').waitFor();
+  t.notRegex(await page.locator('main').innerText(), /has not been renewed/);
+  t.false(await button.isVisible());
+});
+
+test.serial(
+  "for an old list that is refused, the folder's page names its button and the network",
+  async (t) => {
+    const { tsa, invoice, list, site, page, give, says, button } = await visitFolder(t);
+    tsa.idle(10).tsa.audit();
+    site.files.set(EVIDENCE, await evidenceFileOf(tsa.tsa));
+    site.files.set(list.name, 403);
+    await page.clock.setFixedTime(tsa.now);
+    await give({ 'invoice.pdf': invoice });
+    await button.click();
+    await says('(HTTP 403), so press “Fetch the evidence” to try again');
+    t.regex(await page.locator('#lists').innerText(), /your network’s administrator/);
+    await page.getByRole('link', { name: '日本語' }).click();
+    t.regex(await page.locator('#lists').innerText(), /ネットワークの管理者/);
   },
 );

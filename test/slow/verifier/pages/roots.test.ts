@@ -33,6 +33,8 @@ test("the page calls a stamp Valid under the visitor's roots, until an OCSP resp
 
   await page.setInputFiles('#chosen', write('invoice.pdf', await invoiceOf(unit, date('2024-03-01'))));
   await shows('No evidence');
+  await page.setInputFiles('#chosen', write('dropped.pem', root.pem));
+  await shows('A root certificate does not count if it is added like a document');
   await page.click('summary');
   await page.setInputFiles('#roots', write('roots.pem', root.pem));
   await shows('Get the current revocation list');
