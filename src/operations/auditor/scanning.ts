@@ -126,26 +126,25 @@ export function withoutIndex(
   return log;
 }
 
+/** One page of a search, for which at most `maxLeaves` leaves are read. */
 async function scanPage(log: Log, search: RecordSearch, maxLeaves: number): Promise<RecordPage> {
-  const { filter, start, end, limit, newest, withOthers = false } = search;
+  const { start, end, limit, newest, withOthers = false } = search;
   if (search.tokens !== undefined) throw new RangeError('a scan cannot select token lists by their tokens');
   let count = Math.min(end - start, maxLeaves);
   if (withOthers) count = Math.min(count, limit);
   if (newest) count = Math.min(count, STRETCH);
   if (log.isPartial) count = Math.min(count, SCAN_LEAVES);
   const from = newest ? end - count : start;
-  const range = { filter, start: from, end: from + count };
-  // A node searches so short a range for a subscriber also without its index.
-  const { matches, readTo } = log.isPartial
-    ? {
-        matches: await findRecords(log, { ...range, limit: SCAN_LEAVES, newest: false, requiresEnd: true }),
-        readTo: range.end,
-      }
-    : await withinRate(() => readMatches(log, { ...search, ...range }));
-  const entries = newest ? matches.slice(-limit) : matches.slice(0, limit);
-  const firstLeftOut = matches[newest ? matches.length - limit - 1 : limit];
-  const next = newest ? (firstLeftOut?.index ?? from - 1) + 1 : (firstLeftOut?.index ?? readTo);
-  return { entries, next: next === (newest ? start : end) ? null : next, isScanned: true };
+  const { matches, readTo } = await withinRate(() =>
+    readMatches(log, { ...search, start: from, end: from + count }),
+  );
+  if (newest) {
+    const lastLeftOut = matches[matches.length - limit - 1];
+    const next = lastLeftOut === undefined ? from : lastLeftOut.index + 1;
+    return { entries: matches.slice(-limit), next: next === start ? null : next, isScanned: true };
+  }
+  const next = matches[limit]?.index ?? readTo;
+  return { entries: matches.slice(0, limit), next: next === end ? null : next, isScanned: true };
 }
 
 /** Reads the range of the search in ascending order. @returns the matches, and the first leaf that was not read */
@@ -153,6 +152,9 @@ async function readMatches(
   log: Log,
   { filter, start, end, limit, newest, withOthers = false }: RecordSearch,
 ): Promise<{ readonly matches: readonly IndexedLeaf[]; readonly readTo: number }> {
+  // A subscriber cannot read leaves, but a node searches so short a range also without its index.
+  if (log.isPartial)
+    return { matches: await findRecords(log, { filter, start, end, requiresEnd: true }), readTo: end };
   const matches: IndexedLeaf[] = [];
   let readTo = start;
   for await (const entry of log.leaves(start, end)) {
@@ -163,9 +165,10 @@ async function readMatches(
     if (!newest && isPageFull) return { matches, readTo };
   }
   if (readTo < end) throw new RpcError('BEYOND_LOG', `the log has ${readTo} leaves, not ${end}`);
-  return { matches, readTo: end };
+  return { matches, readTo };
 }
 
+/** Reads the leaves of the period, and those after it until every audit of the period has its outcome. */
 async function scanAudits(log: Log, { device, period, failed }: AuditQuery): Promise<readonly AuditRow[]> {
   const size = await log.size();
   const facts: AuditFact[] = [];

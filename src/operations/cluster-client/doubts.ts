@@ -27,8 +27,7 @@ export const NOT_KEPT: FetchedDoubts = {
 
 /** The doubts file of a device, dated about now for staff, and up to a minute ago for subscribers. It is not verified here: give it to `verifyDoubts`. @throws RpcError */
 export async function fetchDoubtsFile(connection: Connection, device: string): Promise<FetchedDoubts> {
-  const { value } = await connection.call('GetDoubts', { device }, FILE_DEADLINE_MS);
-  const file = value.file;
+  const { file } = (await connection.call('GetDoubts', { device }, FILE_DEADLINE_MS)).value;
   return file.length === 0 ? NOT_KEPT : { ok: true, file };
 }
 

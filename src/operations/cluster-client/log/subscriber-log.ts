@@ -10,9 +10,9 @@ import { OWN_AUDITS_DAYS } from '#platform/wire/past-audits.js';
 import { commonOf } from '#state-machine/records/index.js';
 import type { Connection } from '../connection.js';
 import { askFirstAt, clusterLog } from './cluster-log.js';
-import { eachRecord, type Log } from './log.js';
+import { eachRecord, bisectByTime, type Log } from './log.js';
 
-/** @param device whose records `leaves` yields. Without a device, the nodes refuse `leaves` and `firstAt` */
+/** @param device whose records `leaves` yields. Without a device, `leaves` and `firstAt` fail with ROLE_NOT_ALLOWED */
 export function subscriberLog(connection: Connection, device: string | undefined): Log {
   const cluster = clusterLog(connection);
   const log: Log = {
@@ -32,7 +32,8 @@ export function subscriberLog(connection: Connection, device: string | undefined
       return parts.flat().sort((a, b) => a.leaf - b.leaf);
     },
   };
-  if (device === undefined) return log;
+  if (device === undefined)
+    return { ...log, firstAt: (time, size) => bisectByTime(cluster.leaves, time, size) };
   const leaves: Log['leaves'] = (start, end) => eachRecord(cluster, { device }, start, end);
   return {
     ...log,

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { bodyOf } from '../../auditor/evidence/doubts-from-log.js';
 import { ProofError, proveLeaf } from '../../auditor/evidence/leaf-proof.js';
-import { isStoredLog, withDirectoryLog, type StoredLog } from '../../auditor/offline/log.js';
+import { isStoredLog, withDirectoryLog } from '../../auditor/offline/log.js';
 import type { ProgressCallback } from '../../auditor/progress.js';
 import { commonOf, fieldsOf, recordAs } from '#state-machine/records/index.js';
 import { equalBytes } from '#base/bytes.js';
@@ -197,7 +197,7 @@ const doubtsFilesIn = (bytes: Uint8Array): readonly Uint8Array[] =>
 /** Reads only the records that the cluster lacks, and proves each one that it uses under the cluster's genesis. */
 export async function readLostRecords(
   file: string,
-  copy: Log & Pick<StoredLog, 'published' | 'checkpoint' | 'inclusionProof' | 'body'>,
+  copy: Log & { readonly published: number },
   log: Log,
   { genesis, progressOf }: Omit<KeptFiles, 'paths'>,
   evidence: KeptEvidence,

@@ -226,7 +226,7 @@ test('an order is sent again through a slow election, although the leader has di
       const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
       done(failures.shift() ?? null, { leafIndex: '7' });
     }) as never;
-  t.like(await connection.call('SubmitCommand', {}), { node: 'n1', value: { leafIndex: '7' } });
+  t.like(await connection.call('SubmitCommand', {}), { node: 'n1', value: { leafIndex: 7n } });
 });
 
 /** How often an order is sent to endpoints that always fail like this, each after 5 ms. */

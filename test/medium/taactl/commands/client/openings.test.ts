@@ -243,5 +243,5 @@ test('a stop does not sound as if the TSA had stopped, if it has no interlock or
 test('a release promises issuing after an audit only to a TSA that an audit would let issue', (t) => {
   t.regex(releaseOpening(ordered({ retired: true })), /stays retired/);
   t.regex(releaseOpening(ordered({ tokenAudit: {} })), /has no interlock/);
-  t.is(releaseOpening(ordered({ policy: { leaseNs: '0' } })), 'tsa-1 is released, and is audited again.');
+  t.is(releaseOpening(ordered({ policy: { leaseNs: 0n } })), 'tsa-1 is released, and is audited again.');
 });
