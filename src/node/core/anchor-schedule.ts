@@ -1,11 +1,11 @@
 /**
- * When outside services are asked for an anchor, and when people are warned that one is missing. A holder accepts an anchor until two days
- * after a token's date (src/evidence/answer/outside-date.ts), and no later anchor can replace it:
+ * Decides when outside services are asked for an anchor, and when people are warned of a missing anchor. A document's holder accepts an
+ * anchor until two days after a token's date (src/evidence/answer/outside-date.ts), and no later anchor can replace it:
  *
  *   last anchor ── 6 h: asked again, then hourly ── 30 h: ANCHOR_OVERDUE ── 48 h: the next tokens lose their outside date
  *
  * Services are asked in *rounds*, for the same checkpoint, because an hourly list file can carry the anchors of one checkpoint only.
- * Everything follows from the replicated state, so a round survives a restart and a change of the node in turn.
+ * Everything follows from the replicated state, so a round survives a restart and a change of the requesting node.
  */
 
 import type { AnchorService } from '#state-machine/anchors.js';

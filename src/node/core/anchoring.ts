@@ -1,7 +1,7 @@
 /**
- * Has the newest published checkpoint time-stamped by the outside services of the policy, and proposes what they answer. Nothing else
- * waits for it. The turn passes to another node every hour, so a site that cannot reach a service delays its anchor by an hour only.
- * ./anchor-schedule.ts says which services are asked.
+ * Requests anchors: asks the outside services that the policy names to time-stamp the newest published checkpoint, and proposes their
+ * tokens for the log. No other work waits for an anchor. A different node asks every hour, so a site that cannot reach a service delays
+ * that anchor by only an hour. ./anchor-schedule.ts says which services are asked.
  */
 
 import { anchorRequest, MAX_ANCHOR_RESPONSE } from '#state-machine/anchors.js';

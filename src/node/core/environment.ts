@@ -1,6 +1,6 @@
 /**
- * Everything that a node needs from its environment, injected once. `cmd/taad` provides the real one; the simulator runs whole nodes on a
- * simulated one, under one seed, where the true time is known.
+ * The interface through which a node gets everything from its environment. `cmd/taad` provides the real environment. The simulator runs
+ * whole nodes in a seeded, simulated environment, in which the true time is known.
  *
  * Nothing here returns a promise: callbacks let the environment control the order of events, so that a seed determines the whole run.
  */

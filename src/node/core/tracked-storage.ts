@@ -1,7 +1,7 @@
 /**
- * Wraps a node's storage to count outstanding operations, and to shut it. Before a node restarts its components, to install a snapshot or
- * after a log repair, it waits until all operations of the old components have completed: none may take effect later. After a failure the
- * storage is shut: nothing more is written, and no completion arrives that could be acknowledged.
+ * Wraps a node's storage to count outstanding operations, and to block further ones. Before a node restarts its components, to install a
+ * snapshot or after a log repair, it waits until all operations of the old components have completed: none may take effect later. After a
+ * failure the storage is blocked: nothing more is written, and no completion arrives that could be acknowledged.
  */
 
 import type { BundleCompression, FormerLedger } from '#audit/storage.js';

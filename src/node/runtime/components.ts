@@ -1,4 +1,7 @@
-/** What a running node has beside its core: records of its clock, monitors, delivery, history, and the back ends of its listeners. */
+/**
+ * Sets up the parts of a running node outside `NodeCore`: clock records, health monitors, delivery of notices, the history index and the
+ * gRPC backends.
+ */
 
 import { join } from 'node:path';
 import { readPassphrase } from '#platform/pki/key-store.js';

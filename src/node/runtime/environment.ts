@@ -1,4 +1,4 @@
-/** The host environment of a NodeCore: what the bootstrap opened, plus the peer network and the remaining files. */
+/** Builds the real `Environment` of a NodeCore from the resources that ./bootstrap.ts opened, the peer network and the remaining files. */
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';

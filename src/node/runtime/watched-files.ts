@@ -1,6 +1,7 @@
 /**
- * How a running node uses the files that people replace: the passwords and CAs of `tsaAccess`, mail and webhooks. The watcher reads them in
- * the background, and the node works with the last contents that were usable. So neither a wrong file nor a mount that hangs stops the node.
+ * Watches the files that people replace while a node runs: the passwords and CAs of `tsaAccess`, mail and webhooks. The watcher reads them
+ * in the background, and the node works with the last contents that were usable. So neither a wrong file nor a mount that hangs stops the
+ * node.
  */
 
 import type { FileGroup, FileWatcher } from '#platform/files/file-watcher.js';

@@ -1,6 +1,6 @@
 /**
- * Shows what a data directory holds, part by part: a damaged one does not hide the others. Changes nothing. With RocksDB it also works
- * beside a running node (later writes are not seen); LevelDB is read from a private copy.
+ * Shows what a data directory holds, and changes nothing. Each part is read separately, so a damaged part does not hide the others. With
+ * RocksDB the inspection also works beside a running node (later writes are not seen); LevelDB is read from a private copy.
  */
 
 import { readFile, stat } from 'node:fs/promises';

@@ -1,6 +1,6 @@
 /**
- * A private temporary directory. What is copied into it may contain personal data and may take much space on a node's own host, so it is
- * removed also when the process is told to end.
+ * A private temporary directory. Its contents may include personal data and take much space on a node's host, so the directory is also
+ * removed when a signal ends the process.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Seals every value that is not a log block with a checksum: version ‖ payload ‖ CRC-32(key ‖ version ‖ payload). Engines do not verify
- * checksums in iterators. Including the key detects a value that appears under another key.
+ * Adds a checksum to every stored value except the blocks of the Raft log: version ‖ payload ‖ CRC-32(key ‖ version ‖ payload). Engines do
+ * not verify checksums in iterators. Including the key detects a value that appears under another key.
  *
  * CRC-32 detects disk errors (every single flipped bit, every burst of up to 32 bits). The Merkle tree protects against forgery.
  */

@@ -1,6 +1,7 @@
 /**
- * Carries out an erasure of names and contacts on this node's disks. They are stored in the ledger as detached bodies, and in the Raft
- * entries that carried them. It is driven by the state and not by the order, so that a node that was killed or away catches up.
+ * Erases personal names and contacts from this node's disks. That data is stored in the ledger as detached bodies, and in the Raft entries
+ * that carried the bodies. The replicated state drives the erasure, not the order itself, so a node that was killed or offline erases the
+ * data later.
  */
 
 import type { PersonalDataState } from '#state-machine/subscribers/personal-data.js';

@@ -1,6 +1,7 @@
 /**
- * Fetches what a snapshot left out, from any peer. The detached bodies come first, because they are few and the node's daily work needs
- * them: units, doubts, and the texts of notices. Tiles and bundles follow, and each is checked against the tree before it is stored.
+ * Fetches from any peer the parts of the ledger that an installed snapshot left out. The detached bodies come first, because they are few
+ * and the node's daily work needs them: units, doubts, and the texts of notices. Tiles and bundles follow, and each is checked against the
+ * tree before it is stored.
  *
  * The position at which to resume after a crash is saved now and then, and only once everything before it is durable: otherwise a power cut
  * could take away pieces but leave a position behind them, and nobody would ever fetch them again.

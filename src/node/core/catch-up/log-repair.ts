@@ -1,11 +1,11 @@
 /**
- * Repairs a damaged log in place: committed entries, from any peer, are appended to what is left of it, until
- * it reaches the last entry that this node had acknowledged. Only then may the node vote and acknowledge again:
- * whatever it had acknowledged is back in its log, or a majority has committed something else in its place.
+ * Repairs a damaged Raft log in place. Committed entries from any peer are appended to the intact part, up to the last entry that this node
+ * had acknowledged. Only then may the node vote and acknowledge again: each entry that it had acknowledged is back in its log, or a
+ * majority has committed another entry in that place.
  *
- * The end of what is left may never have been committed, for example if it came from an isolated leader. So the
- * committed entry at the last index is fetched first. If it has the same term, everything before it matches as
- * well (log matching); if not, the entries of that last term are removed.
+ * The end of the intact part may never have been committed, for example if it came from an isolated leader. So the committed entry at the
+ * last index is fetched first. If it has the same term, everything before it matches as well (log matching); if not, the entries of that
+ * last term are removed.
  */
 
 import { MAX_TIME } from '#raft/codec.js';

@@ -1,6 +1,7 @@
 /**
- * Pulls the small snapshot when the logs no longer hold what this node lacks. It comes in parts, and another peer can continue where the
- * first one stopped. Nothing changes until the proof is verified; then the caller installs it, once.
+ * Pulls a snapshot of the replicated state (./small-snapshot.ts) when the peers' Raft logs no longer hold the entries that this node lacks.
+ * The snapshot comes in parts, and a second peer can continue where the first stopped. Nothing changes until its proof is verified; then
+ * the caller installs the snapshot, once.
  */
 
 import type { RecordedState } from '#audit/kept-snapshot.js';

@@ -1,8 +1,9 @@
 /**
- * Serves lagging peers: the last small snapshots, which apply hands over whenever it records the digest of a state, and the tiles, bundles
- * and bodies of the ledger. Each request gets one answer. The only state per peer is the snapshot that it is pulling.
+ * Serves lagging peers with the latest snapshots of the replicated state, and with the tiles, bundles and bodies of the ledger. A snapshot
+ * is kept whenever the state machine records a digest of its state. Each request gets one answer. The server remembers only which snapshot
+ * each peer is pulling.
  *
- * A node that lacks old records serves those that it has, so that ledgers with different gaps complete each other.
+ * A node that lacks some old records serves the rest, so that ledgers with different gaps complete each other.
  */
 
 import type { Ledger } from '#audit/ledger.js';

@@ -1,7 +1,7 @@
 /**
- * Moves leadership away from a node that stamps no time on entries, because its clock serves none or no peer confirms it. Cluster time then
- * stands still, and no node certifies. After a while the leader hands over to a node whose clock serves time. If there is none it goes on
- * leading, so that an operator's release can still be committed.
+ * Transfers leadership away from a leader that cannot write a time into log entries, because its clock serves no time or no peer confirms
+ * that time. Cluster time is then frozen, and no node issues certificates. After a while the leader hands over to a node whose clock serves
+ * time. If there is no such node, the leader stays, so that an operator's release can still be committed.
  */
 
 import { NS_PER_S, type MonoNs } from '#base/time/types.js';

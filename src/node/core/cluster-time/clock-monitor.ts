@@ -2,8 +2,8 @@
  * Records every change of the clock's state as a node command, with the reason that the clock gave. Measuring and issuing stop without
  * waiting for the record, because sessions and issuance read the clock themselves.
  *
- * When the clock's worker dies, readers lower the state by themselves, and no event announces it. A change that readings keep showing
- * without an event is recorded as it was seen, without a reason.
+ * When the clock's worker thread dies, the code that reads the clock reports a degraded state, and no event announces the change. If the
+ * readings keep showing such a change, it is recorded without a reason.
  */
 
 import { isServing } from '#clock/core/peer-relation.js';

@@ -1,4 +1,4 @@
-/** Puts a clock's holdover on record while its reference is silent (src/state-machine/members/outages.ts). */
+/** Records in the audit log that this node's clock is in holdover while its reference is silent (src/state-machine/members/outages.ts). */
 
 import type { Holdover } from '#state-machine/commands/node-commands.js';
 import { isRunningOut } from '#state-machine/members/outages.js';

@@ -1,6 +1,6 @@
 /**
- * Keeps the leap-second table of this node's clock at the approved one. While they differ, the node neither measures nor issues. The
- * beginning and the end of a difference are each logged once.
+ * Keeps the leap-second table of this node's clock equal to the approved table. While the tables differ, the node neither measures clocks
+ * nor issues certificates. The beginning and the end of a difference are each logged once.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

@@ -1,7 +1,4 @@
-/**
- * Whether a restarted node has applied everything that was committed
- * while it was down. From then on it applies entries as they come.
- */
+/** Detects when a restarted node has applied all entries that were committed while the node was down. */
 
 import type { Raft } from '#raft/driver-api.js';
 

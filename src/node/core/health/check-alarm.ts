@@ -1,6 +1,6 @@
 /**
- * The finding of a check that is repeated. It is logged when it appears or changes, and stands until the same check passes. The node's
- * logger shows whatever stands in `taactl status`, `taactl doctor`, the console and the metrics.
+ * Raises and clears the finding of a periodic check. The finding is logged when it appears or changes, and stays open until the same check
+ * passes. The node's logger shows open findings in `taactl status`, `taactl doctor`, the console and the metrics.
  */
 
 import type { LogEvent, Logger } from '../environment.js';

@@ -1,6 +1,6 @@
 /**
- * Keeps a bug that one client's data brings out from ending the node. All sites run the same program, so a TSA that fails over would end one
- * node after the other.
+ * Catches exceptions that one client's data triggers, so that such a bug does not crash the node. All sites run the same program, so a TSA
+ * that fails over would otherwise crash one node after the other.
  *
  * Only work that can be abandoned is contained: sessions, audits by token, queries, notices, mail and reports. After a throw in the tick, the
  * clock, storage, consensus or apply, the state that all clients share is unknown, so those stay fatal.

@@ -1,6 +1,7 @@
 /**
- * Which certificates the TSAs can hold. The replicated state lists a certificate as soon as it is committed, but a TSA gets it only with a
- * published checkpoint. While too few nodes cosign, the state shows one new lease after another, and every interlock closes all the same.
+ * Works out which leases the TSAs can actually have received. The replicated state lists a certificate as soon as it is committed, but a
+ * TSA gets the certificate only with a published checkpoint. While too few nodes cosign, the state shows one new lease after another,
+ * although every interlock stops its TSA.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

@@ -1,7 +1,4 @@
-/**
- * Whether this node is ready, as consensus understands it: a learner may become a voter, and a voter is preferred as the next
- * leader.
- */
+/** Decides whether this node is ready for the purposes of Raft. A ready learner may become a voter, and a ready voter is preferred as the next leader. */
 
 import type { Member } from '#evidence/members/membership.js';
 

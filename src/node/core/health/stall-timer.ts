@@ -1,4 +1,4 @@
-/** The one rule by which a node finds that some of its work is stuck: work has waited for 20 s, and none has advanced. */
+/** A timer that detects stuck work in a node: some work has waited for 20 s, and no work has advanced. All checks for stalls use this rule. */
 
 import { type MonoNs, NS_PER_S } from '#base/time/types.js';
 

@@ -1,4 +1,4 @@
-/** The stages through which a node's work passes, for the host that watches whether each advances. */
+/** Reports the progress of each stage of a node's work, such as commit and apply, so that the runtime can detect a stage that has stalled. */
 
 import { votersOf } from '#evidence/members/membership.js';
 import type { NodeContext } from '../components.js';

@@ -1,7 +1,7 @@
 /**
- * The membership that consensus starts with: that of the last applied configuration or, in a
- * new cluster, of the genesis document. The data directories of its members did not exist when
- * that was signed, so their incarnations are not known until the first leader records them.
+ * Chooses the Raft membership at start: the last applied configuration or, in a new cluster, the members of the genesis. The members' data
+ * directories did not exist when the genesis was signed, so the directories' ids (incarnations) are unknown until the first leader records
+ * them.
  */
 
 import type { MembershipView } from '#state-machine/api.js';

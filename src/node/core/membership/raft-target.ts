@@ -1,6 +1,6 @@
 /**
- * Computes the Raft membership from the ordered members and the preferred site of the leader. The function is pure, so the next leader
- * continues from whatever state the last one left.
+ * Computes the Raft membership from the members that administrators have ordered, and from the preferred site of the leader. The function
+ * is pure, so the next leader continues from whatever state its predecessor left.
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
- * The entries that a recovery appends to a log that lost its majority: two entries of one new term, as if the survivor had been elected in
- * it. The first is the record of the recovery, which every later member verifies again when it applies it. The second is the configuration
- * with the survivor as the only voter, in effect as soon as it is in the log.
+ * Builds the entries that a recovery appends to the Raft log after the majority of nodes is lost: two entries of one new term, as if the
+ * survivor had been elected in that term. The first is the record of the recovery, which every later member verifies again when it applies
+ * it. The second is the configuration with the survivor as the only voter, in effect as soon as it is in the log.
  *
  * All earlier entries become committed with them, whether a majority had them or not. Entries that only the lost nodes had are lost.
  */

@@ -1,6 +1,6 @@
 /**
- * What a read waits for: Raft's read index, and for some reads a checkpoint of the state behind that index. A read never fails here. After
- * a short wait the node answers anyway, and says that its state may be old.
+ * Delays a read until the node has applied Raft's read index and, for some reads, has a checkpoint that covers that index. A read never
+ * fails here. After a short wait the node answers anyway, and says that its state may be old.
  */
 
 import type { Raft } from '#raft/driver-api.js';

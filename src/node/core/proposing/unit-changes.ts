@@ -1,6 +1,6 @@
 /**
- * Keeps a change of a device's units out of the log while cluster time stands still. A unit counts from the time of its record. With a
- * standing time, a new unit would cover tokens from before its registration, and a removed unit would lose its last good tokens.
+ * Keeps a change of a device's units out of the log while cluster time is frozen. A unit counts from the time of its record. With a frozen
+ * time, a new unit would cover tokens from before its registration, and a removed unit would lose its last good tokens.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

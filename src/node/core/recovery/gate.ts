@@ -1,7 +1,7 @@
 /**
- * Whether a device may have a session although records were lost. After a recovery it may not while the survivor is alone, or while the
- * device is held. And it never may while it obeys a stop order whose record is lost, as it is if all nodes were put back to a snapshot: only
- * people can end that stop, by entering it again and releasing it.
+ * Decides whether a device may have a session after the cluster has lost records. After a recovery, a device is refused while the survivor
+ * is the only member, or while the device is on hold. A device is also refused while it obeys a stop order whose record is lost, for
+ * example because all nodes were rolled back to a snapshot. Only people can end that stop, by entering the order again and releasing it.
  */
 
 import type { Ledger } from '#audit/ledger.js';

@@ -1,7 +1,7 @@
 /**
- * Which devices are held after a recovery. From state machine version 7 on the replicated state says it. Earlier versions cannot record
- * a hold, so each node derives it from the log: a device is held until, after the recovery, people have signed its release from a stop
- * or its registration.
+ * Decides which devices are on hold after a recovery. From state machine version 7 on, the replicated state lists them. Earlier versions
+ * cannot record a hold, so each node derives the holds from the log: a device is held until, after the recovery, people have signed its
+ * release from a stop or its registration.
  *
  * A device that has been audited since the recovery is not held either. That spares reading the log in the usual case, and lets the
  * devices of a cluster that an earlier release recovered long ago go on working.

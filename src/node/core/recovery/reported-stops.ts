@@ -1,6 +1,6 @@
 /**
- * What devices have told this node about their stop orders after a loss of records. It is kept in memory only: a device that is refused tries
- * again, at one node after the other, and reports its stop each time.
+ * Remembers the stop orders that devices have reported to this node after a loss of records. Memory is enough, because a refused device
+ * tries again at one node after the other, and reports its stop each time.
  */
 
 import type { StateMachineEvent } from '#state-machine/api.js';

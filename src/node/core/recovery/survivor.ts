@@ -1,4 +1,7 @@
-/** The survivor of a recovery publishes checkpoints alone, but a receipt verifies only with the time-stamp of a second node. */
+/**
+ * Refuses audits while the survivor of a recovery is the only member. The survivor can publish checkpoints alone, but a receipt verifies
+ * only with the time-stamp of a second node.
+ */
 
 import type { StateMachine } from '#state-machine/api.js';
 import { possibleMeasurers } from '#evidence/log/checkpoint.js';

@@ -1,6 +1,6 @@
 /**
- * A caller that is refused tries again several times a second. The first refusal is recorded at
- * once, further ones once a minute, as a count: otherwise each would cost the cluster a log entry.
+ * Limits how often refused calls are recorded, because a refused caller retries several times a second and each record costs a log entry.
+ * The first refusal is recorded at once, and further refusals once a minute, as a count.
  */
 
 import { type MonoNs, MINUTE } from '#base/time/types.js';

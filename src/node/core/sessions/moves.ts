@@ -1,8 +1,10 @@
 /**
- * TSAs that only change their node, as after the loss of a site. Such a TSA asks for no audit, so admitting it costs a single record. It
- * has a queue of its own (./admission-queue.ts), which is wider, and in which it holds its place only until Welcome.
+ * Admits TSAs that only switch from one node to another, as after the loss of a site. Such a TSA asks for no audit, so admitting it costs a
+ * single record. These TSAs have a wider queue of their own (./admission-queue.ts), and hold their place in it only until the Welcome
+ * message.
  *
- * Being known is not enough for that. After a long outage every TSA is known and every audit is due, and they must not all begin at once.
+ * That queue is only for TSAs whose next audit is not due yet. After a long outage every TSA is known and every audit is due, and the
+ * audits must not all begin at once.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

@@ -1,7 +1,7 @@
 /**
- * What a client is told about an audit, and when: a failure or an inconclusive measurement once it is committed, a pass
- * only when a published checkpoint covers the record of its certificate. Every retry gives the same bytes of
- * certificate; the receipt is made against the newest published checkpoint that covers it.
+ * Decides when a client gets the outcome of an audit. A failure or an inconclusive measurement is sent once it is committed, and a pass
+ * only when a published checkpoint covers the record of its certificate. Every retry gives the same certificate, byte for byte; the receipt
+ * is made against the newest published checkpoint that covers the certificate.
  */
 
 import { durNs } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * The measurements that this process made itself. The log says who measured, but not who proposed the entry: an attacker with the keys of
- * another node could otherwise make this node confirm and sign what it never measured.
+ * Remembers which clock measurements this process made itself. The log says who measured, but not who proposed the entry: an attacker with
+ * the keys of another node could otherwise make this node confirm and sign what it never measured.
  */
 
 import { encodeCommand } from '#state-machine/commands/commands.js';

@@ -1,6 +1,6 @@
 /**
- * Receipt bundles: a certificate with the proof that its records stand in the log under a published checkpoint. Made
- * anew against the newest checkpoint each time; the certificate's bytes never change.
+ * Builds receipts: a certificate with the proof that a published checkpoint contains its records. Each receipt is built anew against the
+ * newest checkpoint; the certificate's bytes never change.
  */
 
 import type { Ledger } from '#audit/ledger.js';

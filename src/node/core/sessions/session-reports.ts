@@ -1,6 +1,7 @@
 /**
- * Proposes the reports of a session's device, and tells the device what is on record about its units, its reports and the end of its
- * service. That message is also the only acknowledgement of a report, except for a token list, which gets the proof of its record.
+ * Proposes for the log the reports that a device sends in its session, and tells the device what is recorded about its units, its reports
+ * and the end of its service. That message is the only acknowledgement of a report, except for a token list, which gets the proof of its
+ * record.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

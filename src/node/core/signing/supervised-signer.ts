@@ -1,5 +1,6 @@
 /**
- * Stands between a node and its keys on tokens, which may answer late, out of order, wrongly or never. Keys in files pass straight through.
+ * Supervises signing with keys on PKCS#11 tokens, which may answer late, out of order, wrongly or never. Keys in files pass straight
+ * through.
  *
  * Invariants:
  *  - Every request is answered once, within the deadlines of ./token-queue.ts.

@@ -1,6 +1,7 @@
 /**
- * The signatures that wait for one token. A small HSM makes one at a time and needs about 150 ms for each, so the order is decided here
- * and not in the token's own queue. Every job ends exactly once, by its deadline at the latest; an answer after that is dropped.
+ * The queue of signing requests for one PKCS#11 token. A small HSM makes one signature at a time and needs about 150 ms for each, so the
+ * order is decided here and not in the token's own queue. Every job ends exactly once, by its deadline at the latest; an answer after that
+ * is dropped.
  */
 
 import { durNs, NS_PER_MS, NS_PER_S, type DurNs, type MonoNs } from '#base/time/types.js';

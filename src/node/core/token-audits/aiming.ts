@@ -1,6 +1,7 @@
 /**
- * Decides when to ask a TSA for the next token, and when to stop. It affects only how narrow the interval becomes and how many tokens that
- * costs, never whether the interval is true (src/state-machine/token-audits/verdict.ts).
+ * Decides when an audit by token asks the TSA for the next token, and when to stop. This timing affects only how narrow the interval for
+ * the clock's offset becomes and how many tokens that costs, never whether the interval is true
+ * (src/state-machine/token-audits/verdict.ts).
  *
  * A request that is sent a time `lead` before a whole second asks one question: has the TSA's second begun? If not, TSA − TAA is below
  * `lead`; if so, it is above `lead` minus the round trip. The first two questions enclose the offset that the last audit found, which is

@@ -1,6 +1,6 @@
 /**
- * How long to leave a TSA alone that limits its clients' requests. Asking on would keep many such TSAs blocked for good. What the TSA said
- * is in the `detail` of the audit's record, so all sites wait, also after a restart.
+ * Decides how long audits by token pause after a TSA has rate-limited a request. Many TSAs would keep blocking a client that went on
+ * asking. The TSA's reply is in the `detail` of the audit's record, so all sites wait, also after a restart.
  */
 
 import { clamp, DAY, HOUR, NS_PER_S } from '#base/time/types.js';

@@ -1,6 +1,7 @@
 /**
- * Apply takes a failed audit for fresh while its checkpoint is recent, and then measures its tokens against cluster time. If all sites stopped
- * before the next record, that checkpoint is recent again after the outage, and the TSA would seem to be behind by the whole outage.
+ * Holds back an old failed audit by token while the state machine would mistake it for a new one. The state machine treats a failure as new
+ * while the checkpoint that the audit names is recent, and then compares its tokens with cluster time. If all sites stopped before the next
+ * record, that checkpoint still counts as recent after the outage, and the TSA would seem to be behind by the whole outage.
  *
  * Invariant: an old failure is proposed only when apply will record it as delayed, under its own date.
  *

@@ -1,6 +1,7 @@
 /**
- * Whose turn it is to audit a TSA by token. Every node derives the same order from the replicated state, so nobody has to be asked. The
- * first node begins when the audit is due, and each further one begins if no audit was recorded while those before it had their time.
+ * Decides which node audits a TSA by token next. Every node derives the same order of nodes from the replicated state, so no coordination
+ * is needed. The first node begins when the audit is due. Each further node begins if no audit was recorded during the turns of the earlier
+ * nodes.
  */
 
 import { MINUTE, NS_PER_S, clamp } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * Begins this node's audits by token when ./schedule.ts says that it is its turn, and proposes their results. From there on they are
- * confirmed and certified like any other audit. A failure waits in the spool until it is recorded; a restart needs nothing else.
+ * Begins this node's audits by token when ./schedule.ts gives this node the turn, and proposes the results. From there on, such audits are
+ * confirmed and certified like all others. A failure waits in the spool until it is recorded; a restart needs nothing else.
  */
 
 import type { StateMachineEvent } from '#state-machine/api.js';

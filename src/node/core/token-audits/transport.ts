@@ -1,4 +1,7 @@
-/** How a node reaches a TSA. The host implements it with HTTP (src/node/runtime/tsa/client.ts), the simulator without sockets. */
+/**
+ * The interface through which a node requests tokens from a TSA. src/node/runtime/tsa/client.ts implements it with HTTP, and the simulator
+ * without sockets.
+ */
 
 import type { TokenHash } from '#base/crypto.js';
 import type { DurNs } from '#base/time/types.js';

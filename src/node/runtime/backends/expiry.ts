@@ -1,6 +1,6 @@
 /**
- * A node's part in renewal. It puts the certificates of its callers on record, takes uploaded ones, hands each holder its newest, and
- * fetches its own.
+ * A node's part in the renewal of X.509 certificates. The node records the certificates of its callers, accepts uploaded renewals, hands
+ * each holder the newest certificate, and fetches its own.
  */
 
 import { join } from 'node:path';

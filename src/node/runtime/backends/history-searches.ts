@@ -1,6 +1,6 @@
 /**
- * Searches the history index in turns. A turn reads a bounded number of files, so a search through ten years delays no other one for long,
- * and it ends at the next turn once its caller has gone.
+ * Searches the history index in short turns. A turn reads a bounded number of files, so a search through ten years does not delay other
+ * searches for long. A search whose caller has gone ends at its next turn.
  */
 
 import { concat } from '#base/bytes.js';

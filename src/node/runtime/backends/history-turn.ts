@@ -1,4 +1,4 @@
-/** One turn of a search (./history-searches.ts), as the thread of the index runs it. */
+/** Runs one bounded step of a search of the history index (./history-searches.ts) in the index's worker thread. */
 
 import type { AuditRow } from '#reporting/history/audit-row.js';
 import { forEachAudit, queryAudits } from '#reporting/history/past-audits.js';

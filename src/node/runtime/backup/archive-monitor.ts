@@ -1,6 +1,6 @@
 /**
- * Watches the daily archive and its time-stamps, at a site that has them. Their units cannot reach the node, so systemd leaves empty files
- * beside the outcomes of the backups (./last-runs.ts):
+ * Watches the jobs that export and time-stamp the daily archive, at a site that runs them. Their systemd units cannot reach the node, so
+ * systemd leaves empty files beside the outcomes of the backups (./last-runs.ts):
  *
  *    UNIT.done      touched after each good run (deploy/taad-archive-done@.service), which also removes UNIT.failed
  *    UNIT.failed    touched after a run that failed, was killed, or found its volume missing

@@ -1,6 +1,7 @@
 /**
- * A backup's current read. `taad backup` has no key and no connection, so it asks through a file in the data directory, and the node
- * answers by renaming that file. The name is random, so an answer is never older than its question.
+ * Lets `taad backup` ask the running node for the current size of the log. The command has no key and no connection, so it asks through a
+ * file in the data directory, and the node answers by renaming that file. The name is random, so an answer is never older than its
+ * question.
  */
 
 import { randomBytes } from 'node:crypto';

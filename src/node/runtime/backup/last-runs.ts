@@ -1,6 +1,6 @@
 /**
- * How the last backups ended. `taad backup` and `taad offsite` have no connection to the node, so they leave the outcome in the folder
- * `last-backups` of its data directory, where the node reads it (../monitors/backups.ts):
+ * Stores and reads the outcomes of the last backups. `taad backup` and `taad offsite` have no connection to the node, so they leave the
+ * outcome in the folder `last-backups` of its data directory, where the node reads it (../monitors/backups.ts):
  *
  *    local, offsite          the outcome of the last runs, in JSON
  *    KIND.running-ID         rewritten by a run while it lives; the end of any run of that kind removes it

@@ -1,6 +1,7 @@
 /**
- * Whether the safe holds the access that the off-site backup uses. The node may not read that access, and the off-site run may not read the
- * note about the safe. So the run and `taad fill-safe` each leave a salted, slow hash of the access, and the node compares the two.
+ * Checks that the site's safe (`taad fill-safe`) holds the credentials that the off-site backup uses. The node may not read those
+ * credentials, and the off-site run may not read the note about the safe. So the run and `taad fill-safe` each leave a salted, slow hash of
+ * the credentials, and the node compares the hashes.
  */
 
 import { pbkdf2 } from 'node:crypto';

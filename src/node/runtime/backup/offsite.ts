@@ -1,7 +1,7 @@
 /**
- * `taad offsite`: copies a backup into a restic repository, and removes old snapshots with their data, so that erasures reach it. restic
- * takes the repository, its password and the credentials of its storage from the environment. This program reads no configuration, so that
- * its unit, which has a network, can be kept away from the node's keys.
+ * `taad offsite`: copies a backup into a restic repository, and removes old snapshots with their data, so that erasures reach the
+ * repository. restic takes the repository, its password and the credentials of its storage from the environment. This program reads no
+ * configuration, so that its systemd unit, which has network access, can be kept away from the node's keys.
  */
 
 import { existsSync } from 'node:fs';

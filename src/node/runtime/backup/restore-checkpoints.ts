@@ -1,6 +1,6 @@
 /**
  * Compares a backup with checkpoints from elsewhere (auditors, receipts of TSAs, other backups), because a backup cannot know what was
- * published after it. Each is contained in the restored log, is newer, or proves that the histories differ.
+ * published after it. Each checkpoint is contained in the restored log, is newer, or proves that the histories differ.
  */
 
 import { statSync } from 'node:fs';

@@ -2,8 +2,8 @@
  * Decides what `taad restore --head-only` takes from a backup. The next audit needs the state and no old record, so the result is the
  * ledger of a node that has installed a snapshot, and the ordinary catch-up fills its gap from a member that restores everything.
  *
- * Invariant: every record that is left out also exists in a second copy, by the operator's word. All newer ones are proved here, because
- * one damaged file would be the end of them.
+ * Invariant: the operator has declared that every record that is left out also exists in a second copy. All newer records are verified
+ * here, because one damaged file would lose them for good.
  */
 
 import { existsSync } from 'node:fs';

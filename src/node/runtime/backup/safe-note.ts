@@ -1,6 +1,7 @@
 /**
- * The note that a node's safe was filled and read back, and with what. Filling needs no log and records nothing, so the next backup reports
- * the copy. The note lies beside the configuration, because the data directory may not exist yet.
+ * The note in which `taad fill-safe` says what it wrote to the removable medium for the site's safe, and read back. That command needs no
+ * log and records nothing, so the next backup reports the copy. The note lies beside the configuration, because the data directory may not
+ * exist yet.
  */
 
 import { readFileSync, statSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Proves that the node's ledger continues what a backup holds, before a run changes any file. A backup is only replaced by one that
- * contains it, because it may be the last evidence of what a recovery has lost.
+ * Proves that the node's ledger continues what a backup holds, before a run changes any file. A new backup must contain the old one,
+ * because the old backup may be the last evidence of records that a recovery has lost.
  */
 
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * On which volume a copy would land. A mount point is an ordinary directory while nothing is mounted there, so a copy succeeds all the
- * same. Only device numbers tell the difference: in the sandbox of a unit, the table of mounts lists every writable directory.
+ * Finds out to which volume a backup would be written. A mount point is an ordinary directory while nothing is mounted there, so a copy
+ * would succeed on the wrong volume. Only device numbers show the difference: in the sandbox of a systemd unit, the table of mounts lists
+ * every writable directory.
  */
 
 import { existsSync, readdirSync, readFileSync, realpathSync, statfsSync, statSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The section `tsaAccess` of the configuration: what this node shows to a TSA, and which CA it trusts there. None of it is ever in the log. */
+/** The section `tsaAccess` of the configuration: the credentials that this node presents to a TSA, and the CA that it trusts. They never enter the log. */
 
 import { isTsaUrl } from '#state-machine/token-audits/policy.js';
 import { isOid } from '#base/der.js';

@@ -1,7 +1,7 @@
 /**
  * Checks once a day that the mail server would take a notice from this node, and sends nothing. Only the leader sends mail, and weeks may
- * pass without a notice. Without this check, the first to meet a changed password, or a relay that has forgotten this node, would be the
- * notice of a stop or of a stolen key.
+ * pass without a notice. Without this check, a changed password or a relay that no longer admits this node would show only when the notice
+ * of a stop or of a stolen key fails.
  */
 
 import type { Logger } from '../../core/environment.js';

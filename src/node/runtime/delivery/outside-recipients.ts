@@ -1,6 +1,6 @@
 /**
- * Chooses the addresses with which a node tries whether its mail server relays. A server takes mail for its owner's domains from anybody, so
- * only an address outside those domains shows that.
+ * Chooses the recipient addresses with which a node tests whether its mail server relays. A server accepts mail for its own domains from
+ * anybody, so the test needs an address outside those domains.
  */
 
 import { domainToASCII } from 'node:url';

@@ -1,6 +1,7 @@
 /**
- * E-mails the people responsible for due register entries, and all staff about what ends or fills up: when it becomes due or more
- * urgent, and again every week. These reminders are not recorded, so a new leader sends them again, with the same Message-ID.
+ * E-mails reminders: to the people responsible for due register entries, and to all staff about things that expire or near their cap. A
+ * reminder is sent when the item becomes due or more urgent, and again every week. Reminders are not recorded, so a new leader sends them
+ * again, with the same Message-ID.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * The logger of a node. It forwards every event to the journal, and remembers the warnings and alarms that stand, so that nothing the node
- * knows to be wrong reaches only the journal. src/reporting/diagnosis declares how long each stands.
+ * The logger of a node. It forwards every event to the systemd journal, and remembers the open warnings and alarms, so that no known fault
+ * appears only in the journal. src/reporting/diagnosis declares how long each finding stays open.
  */
 
 import type { LogEvent, Logger } from '../../core/environment.js';

@@ -1,5 +1,5 @@
 /**
- * Makes the one list of findings that a node shows in its status and its metrics. Findings have two sources: the board remembers what was
+ * Makes the one list of findings that a node shows in its status and its metrics. Findings have two sources: ./board.ts remembers what was
  * logged, and some monitors compute their warnings each time that they are asked.
  */
 

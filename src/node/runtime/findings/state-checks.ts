@@ -1,4 +1,4 @@
-/** The findings that follow from the replicated state: a member that was replaced ends some, and missing copies of keys raise one. */
+/** Updates findings from the replicated state: clears those about a member that was replaced, and raises a finding if copies of keys are missing. */
 
 import { calledOff, CheckAlarm } from '../../core/health/check-alarm.js';
 import { knownMembers } from '../../core/membership/reconciler.js';

@@ -1,4 +1,4 @@
-/** Sends a node's requests for repairs to its peers, one at a time, and answers theirs. Tiles and bundles are served by the core. */
+/** Sends a node's requests for repair data to its peers, one at a time, and answers the peers' requests. `NodeCore` serves tiles and bundles. */
 
 import { hexOf } from '#base/bytes.js';
 import {

@@ -1,6 +1,6 @@
 /**
- * A damaged table needs a new ledger. This file keeps the request for a rebuild until nothing prevents the rebuild and the other voters
- * have agreed (./rebuild-turn.ts). The next start then copies what is readable (src/node/store/damage/rebuild.ts).
+ * Schedules the rebuild of a ledger that has a damaged database table. The request for the rebuild waits until nothing prevents the rebuild
+ * and the other voters have agreed (./rebuild-turn.ts). The next start then copies what is readable (src/node/store/damage/rebuild.ts).
  */
 
 import { votersOf } from '#evidence/members/membership.js';

@@ -1,4 +1,4 @@
-/** The pieces in which a node's data is checked and repaired, and which of them must exist. */
+/** Defines the pieces in which a node's data is checked and repaired, such as bundles and documents, and decides which pieces must exist. */
 
 import { commonOf } from '#state-machine/records/index.js';
 import type { TreePiece } from '#audit/errors.js';

@@ -1,7 +1,7 @@
 /**
- * Checks one piece on this node's disk, and fetches it again from a peer. Nothing is trusted because of its sender. Tiles and bundles are
- * proven against the tree, whose root the node compares with every published checkpoint; bodies and documents against the hashes in its
- * records; checkpoints by their signatures and their root.
+ * Checks one piece of stored data (./pieces.ts) on this node's disk, and fetches a damaged piece again from a peer. Nothing is trusted
+ * because of its sender. Tiles and bundles are proven against the tree, whose root the node compares with every published checkpoint;
+ * bodies and documents against the hashes in its records; checkpoints by their signatures and their root.
  */
 
 import { randomInt } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * Collects signs of damage from the start and from every read of the ledger, whoever reads. ./monitor.ts examines them: a value may also be
- * absent because it has not been written or fetched yet.
+ * Collects signs of damage that appear when the node starts, or in any read of the ledger. ./monitor.ts examines each sign, because a value
+ * may also be absent only because it has not been written or fetched yet.
  */
 
 import type { LedgerStore } from '#audit/storage.js';

@@ -1,6 +1,6 @@
 /**
  * The worker thread that reads and checks the credentials of a running node. Decrypting three keys takes most of a second, during which a
- * leader would lose its followers.
+ * leader would miss its heartbeats.
  */
 
 import { parentPort, workerData } from 'node:worker_threads';

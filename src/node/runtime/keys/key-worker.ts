@@ -1,8 +1,8 @@
 /**
- * Runs a worker thread that opens the node's own keys. Decrypting takes most of a second, which a leader cannot spare.
+ * Runs a worker thread that opens the node's own keys. Decrypting takes most of a second, which would delay a leader's heartbeats.
  *
- * The worker reads files, and `process.exit` would wait for a worker whose read hangs. So the worker takes its turn in the lane of the node's
- * own keys, where the end of the process looks for such reads.
+ * The worker reads files, and `process.exit` would wait for a worker whose read hangs. So the worker runs in the queue of reads of the
+ * node's key files, which the process checks for hanging reads when it exits.
  */
 
 import { once } from 'node:events';

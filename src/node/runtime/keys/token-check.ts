@@ -1,4 +1,4 @@
-/** The part of `taad --check-config` that tries the keys on tokens. A node starts without them, so this is where a mistake shows early. */
+/** The part of `taad --check-config` that tests the keys on PKCS#11 tokens. A node starts without those keys, so only this check shows a mistake early. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { equalBytes } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Keeps the roots that this node's TLS accepts in step with the replicated state, in which an order can distrust one. */
+/** Keeps the root certificates that this node's TLS accepts in step with the replicated state, because an order can distrust a root. */
 
 import { nodeVerifier } from '#base/crypto.js';
 import { parseCertificate } from '#base/x509.js';

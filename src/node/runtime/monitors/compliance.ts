@@ -1,4 +1,7 @@
-/** Evaluates the compliance table periodically on a running node, for the metrics, and to log red rows and due entries. */
+/**
+ * Evaluates the table of accreditation criteria periodically on a running node. It feeds the metrics, and logs unmet criteria and due
+ * register entries.
+ */
 
 import { hexOf } from '#base/bytes.js';
 import { factsOf, type ClusterFacts } from '#reporting/compliance/core/cluster-facts.js';

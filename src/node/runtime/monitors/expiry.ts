@@ -1,4 +1,4 @@
-/** Brings the list of what ends or fills up into a node's log and metrics. */
+/** Reports in a node's log output and metrics which things expire soon, such as certificates, and which caps are nearly reached. */
 
 import { expiryKinds, urgencies, urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';
 import { warningLine, warningsOf } from '#state-machine/expiry/texts.js';

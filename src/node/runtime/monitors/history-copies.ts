@@ -1,6 +1,6 @@
 /**
- * Tells the operator when this node still lacks old records, or when only one member has all of them. It also makes the refusal that a
- * caller gets for a question about such a record.
+ * Tells the operator when this node still lacks old records, or when only one member has all records. This file also builds the error for a
+ * caller who asks for a missing record.
  */
 
 import type { FillProgress } from '../../core/catch-up/ledger-fill.js';

@@ -1,7 +1,4 @@
-/**
- * Reads each TSA's newest lease from the replicated state. The node's service monitor counts these leases, and decides from them whether
- * the service is lost.
- */
+/** Reads each TSA's newest lease from the replicated state. ./service.ts counts these leases to decide whether the TSAs have lost the service. */
 
 import type { StateMachine } from '#state-machine/api.js';
 import { turnsDown, type LastLease } from '#reporting/diagnosis/service-loss.js';

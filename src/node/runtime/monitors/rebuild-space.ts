@@ -1,4 +1,4 @@
-/** A damaged ledger is rebuilt beside itself. This raises an alarm while that copy would not fit, long before the disk is nearly full. */
+/** Raises an alarm while the disk has no room for the second copy that the rebuild of a damaged ledger needs. That is long before the disk is full. */
 
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';

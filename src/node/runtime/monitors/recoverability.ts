@@ -1,4 +1,4 @@
-/** A recovery, and so every restore, needs the log keys of a quorum. These are the findings while backups or copies of keys are missing. */
+/** Raises findings while backups or copies of keys are missing. A recovery, and so every restore, needs the log keys of a quorum of nodes. */
 import type { StateMachine } from '#state-machine/api.js';
 import type { NodeCore } from '../../core/node.js';
 import { allowsRecovery, keysForRecovery, votersAmong } from '../backup/keys.js';

@@ -1,4 +1,4 @@
-/** Warns of stolen signing keys that still work. `taactl key compromise` says so too, but may be killed between its two orders. */
+/** Warns of signing keys that were reported as stolen but still work. `taactl key compromise` warns too, but may be killed between its two orders. */
 
 import type { StateMachine } from '#state-machine/api.js';
 import { keepsReportedKey } from '#evidence/members/people.js';

@@ -1,4 +1,4 @@
-/** How well the configuration of this node protects its secrets, for its daily report. */
+/** Rates how well this node's configuration protects the key passphrase and the mail account, for the node's daily report. */
 
 import { existsSync, readdirSync, type Stats } from 'node:fs';
 import { stat } from 'node:fs/promises';

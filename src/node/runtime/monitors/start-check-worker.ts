@@ -1,4 +1,7 @@
-/** The worker thread that reads what a start would read. Decrypting the keys takes most of a second, which a leader cannot spare. */
+/**
+ * The worker thread in which ./start-check.ts reads the files that a restart needs. Decrypting the keys takes most of a second, and would
+ * delay heartbeats.
+ */
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { operatorMessage } from '#platform/program/failure.js';

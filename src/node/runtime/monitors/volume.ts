@@ -1,4 +1,4 @@
-/** Whether a directory lies on an encrypted volume, as far as Linux shows it in /sys. */
+/** Detects whether a directory lies on an encrypted volume, as far as Linux shows that in /sys. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Notes each running TSA that took time by NTP lately, but has no key of this node. A TSA finds a new member by itself for its audits, but
- * its chronyd does not. Without this note, the TSA would silently lose one source with each node that is replaced.
+ * Raises a note for each running TSA that used NTP lately, but has no NTP key for this node. A TSA discovers a new member by itself for
+ * audits, but the TSA's chronyd does not. Without this note, the TSA would silently lose one source with each node that is replaced.
  */
 
 import { CborReader } from '#base/cbor-reader.js';

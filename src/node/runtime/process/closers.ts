@@ -1,4 +1,4 @@
-/** What must be closed, listed as it is made. It closes in reverse order, so that nothing outlives what it was made from. */
+/** A stack of resources to close, added as they are opened. They are closed in reverse order, so that no resource outlives one that it depends on. */
 
 interface Closable {
   close(): unknown;

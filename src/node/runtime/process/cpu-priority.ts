@@ -1,6 +1,7 @@
 /**
- * The CPU priorities of the node's session and threads. Linux gives every session an equal share of the processors, and a `nice` value counts only
- * within one (autogroups, sched(7)). A service has its own session, so its `nice` value alone would not help against other programs.
+ * Sets the CPU priorities of the node's Linux session and threads. Linux gives every session an equal share of the processors, and a `nice`
+ * value counts only within a session (autogroups, sched(7)). A service has its own session, so its `nice` value alone would not help
+ * against other programs.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * A small file that says how the last process on this data directory ended, for the next one's start record. At the start it is set to
- * "killed", and it is overwritten when the process stops or exits by itself.
+ * A small file that says how the last process on this data directory ended, for the start record of the next process. At the start it is
+ * set to "killed", and it is overwritten when the process stops or exits by itself.
  *
  * This is best effort: nothing depends on it. The file has a fixed length and is overwritten in place, so that it can be written even on a
  * full disk.

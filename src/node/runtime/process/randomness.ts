@@ -1,4 +1,4 @@
-/** Random bytes for nonces, of which every record has one. */
+/** Supplies random bytes for nonces. Every record of the log has a nonce. */
 
 import { randomFillSync } from 'node:crypto';
 

@@ -1,4 +1,4 @@
-/** Renders reports in a worker thread (./report-worker.ts), one at a time, so that audits keep the other processors on report day. */
+/** Renders monthly reports in a worker thread (./report-worker.ts), one at a time, so that the other processors stay free for audits. */
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';

@@ -1,4 +1,4 @@
-/** Fetches the CRLs of time-stamping units, and finds what their CAs say. It runs in a worker, because a large CRL would stall consensus. */
+/** Fetches the CRLs of time-stamping units, and looks up whether a unit is revoked. It runs in a worker, because a large CRL would stall consensus. */
 
 import { readFile } from 'node:fs/promises';
 import { remembering } from '#base/caches/remember.js';

@@ -1,6 +1,7 @@
 /**
- * Tells the operator that a CA has revoked a time-stamping unit. A thief leaves the CRL out of his documents, so holders learn of a theft
- * only once the TAA has recorded it. The monitor orders nothing by itself: people decide whether a key was stolen.
+ * Tells the operator that a CA has revoked a time-stamping unit. Whoever stole a unit's key leaves the CRL out of forged documents, so the
+ * holders of documents learn of the theft only once the TAA has recorded it. The monitor orders nothing by itself: people decide whether a
+ * key was stolen.
  */
 
 import { once } from 'node:events';

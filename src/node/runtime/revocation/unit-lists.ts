@@ -1,4 +1,4 @@
-/** The time-stamping units of the whole log whose certificates name a CRL. The state knows only the present units, and no addresses. */
+/** Collects from the whole log the time-stamping units whose certificates name a CRL. The replicated state has only the present units, and no CRL URLs. */
 
 import { recordOf } from '#evidence/log/audit-records.js';
 import { unitCertificatesIn, withoutIssuers } from '#evidence/moment/units.js';

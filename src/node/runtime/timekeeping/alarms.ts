@@ -1,4 +1,4 @@
-/** The alarms about the clock's sources, and about a clock that waits for something other than a release. */
+/** Raises alarms about the clock's time sources, and about a clock that serves no time while it waits, for example for chronyd to settle. */
 
 import { refidLabel } from '#clock/core/packets/ntp-packet.js';
 import { isFreeRunning } from '#clock/core/packets/refid-marks.js';

@@ -1,6 +1,6 @@
 /**
- * Gives the clock the limits of the cluster's policy: `taaAlarm` for holdover, and `taaStop` for the end of its service. With them comes
- * whether a frequency standard may carry the clock.
+ * Gives the clock the limits of the cluster's policy: `taaAlarm` for holdover, and `taaStop`, at which the clock stops serving time. The
+ * policy also says whether a frequency standard may carry the clock.
  */
 
 import type { ClusterPolicy } from '#state-machine/model.js';

@@ -1,7 +1,6 @@
 /**
  * The one definition of "safe to restart". `taactl node list`, the upgrade guide and the Ansible role all show what the leader computes
- * here. A site is safe to restart if the service can do without it, and its clocks would have their time back within minutes, even after a
- * reboot.
+ * here. A site is safe to restart if the service can do without it, and its clocks would resynchronise within minutes, even after a reboot.
  */
 
 import type { ClockStatus } from '#clock/index.js';

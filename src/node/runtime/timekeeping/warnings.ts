@@ -1,6 +1,6 @@
 /**
- * Collects what the operator should know about the node's clock before the clock fails: sources that give no usable time, and polling
- * budgets that repeated starts have used up. `taactl status` shows each warning for as long as its cause lasts.
+ * Collects what the operator should know about the node's clock before the clock fails: sources that give no usable time, and sources whose
+ * limit on polls was used up by repeated starts. `taactl status` shows each warning for as long as its cause lasts.
  */
 
 import type { AnomalyEvent, ClockService, ClockStatus } from '#clock/index.js';

@@ -1,6 +1,6 @@
 /**
- * Warns the operator before a client certificate of `tsaAccess` ends, and while its renewal has not taken over. Without its certificate, the
- * node can neither audit that TSA by token nor get an anchor from it. The node goes on with all other work.
+ * Warns the operator before a client certificate of `tsaAccess` expires, and while the renewed certificate is not in use yet. Without the
+ * certificate, the node can neither audit the TSA that demands it, nor get an anchor from that TSA. The node goes on with all other work.
  */
 
 import type { PosixSeconds } from '#base/calendar.js';

@@ -1,4 +1,4 @@
-/** What an archive carries so that it can be read without this program: a note, the description of the formats, and a verifier. */
+/** The files that make an archive readable without this program: a README, the description of the formats, and a verifier. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';

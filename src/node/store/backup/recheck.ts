@@ -1,6 +1,6 @@
 /**
- * Chooses the old files that a run of a backup or an export reads again. Every file has a fixed turn in a period of 30 days, and is read
- * by the first run after it. So after any run, each file was read within the last 30 days, however irregular the runs are.
+ * Chooses the old files that a backup or an export verifies again. Every file is due at a fixed point in a period of 30 days, and is read
+ * by the first run after that point. So after any run, each file was read within the last 30 days, however irregular the runs are.
  *
  * The file `checked` holds the time of the last finished run. Whenever it is missing, damaged or dated in the future, everything is read.
  */

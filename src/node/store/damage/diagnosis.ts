@@ -1,7 +1,7 @@
 /**
- * Tells damage that a write cures from damage that needs a new ledger. Overwriting a key makes the engine compact its table. If anything
- * but the bytes of a value is damaged there, LevelDB then refuses all writes or aborts. RocksDB verifies whole blocks, so it can never
- * compact a damaged table.
+ * Decides whether damage in the ledger can be repaired by overwriting a value, or needs a new ledger. Overwriting a key makes the engine
+ * compact its table. If anything but the bytes of a value is damaged there, LevelDB then refuses all writes or aborts. RocksDB verifies
+ * whole blocks, so it can never compact a damaged table.
  */
 
 import type { LedgerWrites } from '#audit/storage.js';

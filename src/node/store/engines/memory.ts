@@ -1,6 +1,6 @@
 /**
- * The engine without a disk: for tests, and the naive model that the real engines are compared with. A `MemoryDisk`
- * outlives the handle, so that reopening finds what was written.
+ * An in-memory database engine, for tests and as the naive model that the real engines are compared with. A `MemoryDisk` outlives the
+ * database handle, so that reopening finds what was written.
  */
 
 import type { Engine, KeyRange, Operation } from './kv.js';

@@ -1,7 +1,8 @@
 /**
- * RocksDB retries a failed merge every second and tells no caller. New tables then pile up, until every write hangs. No read need ever meet
- * the damage, because it can lie in a value that was overwritten. So a merge that fails on a volume with enough space fails the next write,
- * as it does in LevelDB. Only a table that the merge could not read leads to a rebuild (../damage/rebuild.ts). A quota, for example, does not.
+ * Detects failed merges (compactions) in RocksDB. RocksDB retries a failed merge every second and tells no caller. New tables then pile up,
+ * until every write hangs. Reads may never notice the damage, because it can lie in a value that was overwritten. So a merge that fails on
+ * a volume with enough space fails the next write, as it does in LevelDB. Only a table that the merge could not read leads to a rebuild
+ * (../damage/rebuild.ts). A quota, for example, does not.
  */
 
 import type { StatsFs } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Finds the frames of one file by their heads. Values are skipped; callers check those that they need. */
+/** Finds the frames (written batches) of one journal file by their headers. Values are skipped; callers check the values that they need. */
 
 import { crc32 } from 'node:zlib';
 import { decodeFrameHead, headLengthAt, nextSector, SECTOR, type FrameHead } from './format.js';

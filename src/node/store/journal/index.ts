@@ -1,4 +1,4 @@
-/** The position of the newest value of each key. In memory, sorted by key, built when the journal is opened. */
+/** The journal's in-memory index: the position of the newest value of each key. It is sorted by key, and built when the journal is opened. */
 
 import type { IterateOptions, KeyRange } from '../engines/kv.js';
 import { keyOf, type FrameChange, type JournalKey } from './format.js';

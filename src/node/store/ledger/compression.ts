@@ -1,6 +1,6 @@
 /**
- * Decides when bundles are compressed: once the replicated state has a format that older programs cannot run anyway. Until then a node may
- * be downgraded to the previous release.
+ * Decides from when on the ledger's bundles of records are compressed: once the replicated state has a format that older programs cannot
+ * run anyway. Until then a node may be downgraded to the previous release.
  *
  * Older bundles stay uncompressed. Rewriting them would make the engine merge tables that have not been read for years, and one damaged
  * block among them can crash the node (seen with LevelDB). A node that fetches its ledger from its peers compresses all of them.

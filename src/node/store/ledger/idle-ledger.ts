@@ -1,4 +1,4 @@
-/** Opens a ledger that no node is using for a single task, and reads its extent. */
+/** Opens the ledger of a stopped node for a single task, and reads how far that ledger reaches. */
 
 import type { LedgerSnapshot, LedgerOrigin } from '#audit/storage.js';
 import { promisifyCall } from '../promisify.js';

@@ -1,7 +1,8 @@
 /**
- * A damaged table can make an engine abort the whole process (it fails an assertion), at every start, with no error that an operator
- * could act on. So a marker file exists while the ledger is being opened. A start that finds one left over first opens the ledger in a
- * child process: if that is aborted as well, the ledger is reported as damaged.
+ * Detects a ledger whose damage crashes the database engine. A damaged table can make an engine abort the whole process (it fails an
+ * assertion), at every start, with no error that an operator could act on. So a marker file exists while the ledger is being opened. A
+ * start that finds a leftover marker first opens the ledger in a child process: if that is aborted as well, the ledger is reported as
+ * damaged.
  */
 
 import { existsSync } from 'node:fs';

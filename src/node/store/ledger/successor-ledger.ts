@@ -1,9 +1,9 @@
 /**
  * Opens the ledger of a starting node, and replaces it if the directory names another engine than this program uses.
  *
- * If the log was never trimmed, it can rebuild the ledger, so the old one is set aside at once. Otherwise the records must come from
- * another node. Until a node with all of them is found, the new ledger is empty and in memory, and nothing on disk changes. So if all nodes
- * are started in this way at once, they lose nothing and can be switched back.
+ * If the Raft log was never trimmed, the ledger can be rebuilt from that log, so the old ledger is set aside at once. Otherwise the records
+ * must come from another node. Until a node with all of them is found, the new ledger is empty and in memory, and nothing on disk changes.
+ * So if all nodes are started in this way at once, they lose nothing and can be switched back.
  */
 
 import type { FormerLedger, LedgerStore, WitnessState } from '#audit/storage.js';

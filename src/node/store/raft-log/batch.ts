@@ -1,4 +1,4 @@
-/** Plans the writes of one `persist` call, and the state of the log after them. */
+/** Plans the writes of one `persist` call on the Raft log, and computes the state of the log after those writes. */
 
 import type { LogBatch } from '#raft/storage.js';
 import type { Entry, HardState } from '#raft/types.js';

@@ -1,5 +1,5 @@
 /**
- * The keys of the log database, the values beside its blocks, and the walk that verifies the block chain.
+ * Defines the keys and the metadata of the Raft log's database, and the walk that verifies the hash chain of its blocks.
  *
  *    'l' first index u64 → block (./block.ts)      'H' → hard state      'O' → outline      'N' → incarnation
  *    'F' → where the log begins, once it was trimmed (./trim.ts)

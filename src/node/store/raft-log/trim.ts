@@ -1,5 +1,5 @@
 /**
- * Trims the front of the log, and records where the log begins.
+ * Trims the front of the Raft log, and records where the log begins.
  *
  *    'F' → marker: index, term and cluster time of the last removed entry, and the hash of the block that ended with it
  *

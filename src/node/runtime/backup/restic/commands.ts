@@ -1,4 +1,4 @@
-/** restic's commands for an off-site run: each waits for the locks of others, and fails with a cause and a remedy. */
+/** The restic commands of an off-site backup. Each command waits for the repository locks of other runs, and fails with a cause and a remedy. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '#base/thrown.js';

@@ -1,6 +1,6 @@
 /**
- * The host key of an SFTP server, which a safe must know. The server is asked, because `known_hosts` also changes for other reasons, and
- * may keep a key that the server has given up.
+ * Fetches the host key of the off-site SFTP server, which `taad fill-safe` stores for a later restore. The server itself is asked, because
+ * `known_hosts` also changes for other reasons, and may keep a key that the server no longer uses.
  */
 
 import { execFile } from 'node:child_process';

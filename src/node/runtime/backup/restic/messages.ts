@@ -1,4 +1,4 @@
-/** What restic's error output means. Its last line is often a summary or a stack frame, and its exit codes differ between versions. */
+/** Finds the cause of a failure in restic's error output. The last line is often a summary or a stack frame, and exit codes differ between versions. */
 
 import { safeText } from '#base/safe-text.js';
 

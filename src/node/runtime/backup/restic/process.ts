@@ -1,4 +1,4 @@
-/** Runs restic, and ends it with its children when it makes no progress. Neither restic nor ssh gives a frozen connection up. */
+/** Runs restic, and kills it and its children when it makes no progress. Neither restic nor ssh times out on a frozen connection. */
 
 import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
