@@ -1,4 +1,4 @@
-/** Tells the listeners of a node what they serve, and to whom, from the rows of src/platform/wire/methods.ts. */
+/** Derives from the table in src/platform/wire/methods.ts which gRPC methods each listener of a node serves, and to which roles. */
 
 import { roles, type Role } from '#evidence/identity.js';
 import { methods, type ListenerName, type MethodDeclaration } from '#platform/wire/methods.js';

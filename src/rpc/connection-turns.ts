@@ -1,6 +1,6 @@
 /**
- * Lets the large answers on one connection take turns. A distant reader asks for several pages at once. If that reader stops reading, the
- * node holds one page for it, and the other calls wait without an answer.
+ * Sends the large responses on one connection one at a time. A distant client asks for several pages of results at once. If that client
+ * stops reading, the node buffers only one page, and the client's other calls wait without a response.
  */
 
 import { RpcError } from '#platform/wire/rpc-error.js';

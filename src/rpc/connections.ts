@@ -1,4 +1,4 @@
-/** The connections of a listener. We accept, limit and authenticate them ourselves, and gRPC gets only those that have passed. */
+/** Accepts, limits and authenticates the connections of a listener. gRPC gets only the connections that have passed these checks. */
 
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server as NetServer, type Socket } from 'node:net';

@@ -1,4 +1,4 @@
-/** What LogService and SubscriberService answer about doubts. */
+/** Builds the responses about doubts for LogService and SubscriberService. */
 
 import { areComplete, type KnownDoubts } from '#evidence/doubts/known-doubts.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';

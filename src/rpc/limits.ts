@@ -1,4 +1,4 @@
-/** How much of a node's capacity one identity may use. A call beyond a limit is refused with a reason; it never waits. */
+/** Limits how much of a node's capacity one caller's identity may use. A call beyond a limit is refused with a reason, and never waits. */
 
 import type { ListenerName } from '#platform/wire/methods.js';
 

@@ -1,4 +1,4 @@
-/** A listener could not be opened, usually because of a configuration mistake. The message has address, cause and remedy. */
+/** The error for a listener that could not be opened, usually because of a configuration mistake. The message has address, cause and remedy. */
 
 import { isIP } from 'node:net';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';

@@ -1,6 +1,6 @@
 /**
- * The TLS certificate with which each caller was last admitted since this node started. The replicated state knows only keys, so this is
- * how `taactl` finds the certificates that need a root before that root is distrusted.
+ * Remembers the TLS certificate with which each caller was last admitted since this node started. The replicated state knows only keys, so
+ * this is how `taactl` finds the certificates that depend on a root before that root is distrusted.
  */
 
 import type { SeenCertificate } from '#platform/wire/gen/taa/v1/SeenCertificate.js';

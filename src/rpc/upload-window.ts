@@ -1,4 +1,4 @@
-/** Lets a distant person upload a document without waiting a round trip for every 64 KiB. grpc-js has no such option for a server. */
+/** Widens the HTTP/2 flow-control window for uploads of documents, which would wait a round trip for every 64 KiB. grpc-js has no such server option. */
 
 import type { ServerInterceptor } from '@grpc/grpc-js';
 import { FILE_WINDOW_BYTES } from '#platform/wire/clients.js';

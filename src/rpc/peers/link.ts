@@ -1,4 +1,4 @@
-/** One lane towards and from one peer: the subscription by which this node receives, the stream on which it sends, and their counters. */
+/** The state of one lane to and from one peer: the subscription by which this node receives, the stream on which it sends, and their counters. */
 
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { PeerLane } from '#platform/wire/peers/peer-network.js';

@@ -1,6 +1,7 @@
 /**
- * Finds two processes that run under the name of one member, as after a virtual machine was cloned. Both have its keys, so each takes the
- * other's subscription away, over and over. A restarted member also presents a new process id, but never an earlier one again.
+ * Finds two processes that run under the name of one member, as after a virtual machine was cloned. Both have its keys, so each process
+ * takes over the other's message streams, over and over. A restarted member also presents a new process id, but never returns to an earlier
+ * id.
  */
 
 import { randomUUID } from 'node:crypto';

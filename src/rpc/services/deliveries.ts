@@ -1,4 +1,4 @@
-/** The part of a ListNotices response that says what has not reached a subscriber. Operators and the subscriber get the same. */
+/** Builds the part of a ListNotices response that lists undelivered notices. Operators and the subscriber see the same list. */
 
 import { hexOf } from '#base/bytes.js';
 import type { DeliveryResult } from '#reporting/history/deliveries.js';

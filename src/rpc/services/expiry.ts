@@ -1,4 +1,4 @@
-/** The calls about what ends or fills up, and about renewed certificates. */
+/** The gRPC handlers that list what expires or nears its cap, and that upload and fetch renewed X.509 certificates. */
 
 import { MAX_TLS_CERTIFICATE } from '#state-machine/expiry/commands.js';
 import { urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';

@@ -1,6 +1,6 @@
 /**
- * Serves a subscriber's evidence while this node builds its history index. Staff then read the log themselves, but a subscriber must not
- * see the records of others. So the node reads short ranges for the subscriber, and gives the answer that the index would give.
+ * Serves a subscriber's evidence while this node builds its history index. The TAA's staff then read the log themselves, but a subscriber
+ * must not see the records of others. So the node reads short ranges for the subscriber, and gives the answer that the index would give.
  */
 
 import { indexProgressIn, SCAN_LEAVES } from '#platform/wire/missing-history.js';

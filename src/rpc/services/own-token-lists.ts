@@ -1,4 +1,4 @@
-/** A TSA's search for its own token lists, by which it learns whether a token has lost its record. */
+/** The gRPC handler with which a TSA searches the log for its own token lists, to learn whether the record of a token was lost. */
 
 import { textOf } from '#platform/wire/fields.js';
 import type { LogServiceDefinition } from '#platform/wire/gen/taa/v1/LogService.js';

@@ -1,6 +1,6 @@
 /**
- * Remembers whose lists of time-stamping units the records name that this node has served. A subscriber who fetches a bracket asks next for
- * such a list. If the list has since been replaced, only a search of the whole history could otherwise show whose list it was.
+ * Remembers which device owns each list of time-stamping units that a recently served record names. A subscriber who fetches a bracket asks
+ * next for such a list. If the list has since been replaced, finding its owner would otherwise need a search of the whole history.
  */
 
 import { hexOf } from '#base/bytes.js';

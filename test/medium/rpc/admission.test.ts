@@ -1,4 +1,4 @@
-/** Every method of the access table, with every role and every state of a key, through real listeners and the real state machine. */
+/** Tests who may call each gRPC method, for every role and every state of the caller's key, through real listeners and the real state machine. */
 
 import { once } from 'node:events';
 import { mock } from 'node:test';

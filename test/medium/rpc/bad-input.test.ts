@@ -1,4 +1,4 @@
-/** Bytes that no honest program sends, and listeners that cannot be opened: a reason with cause and remedy, nothing else harmed. */
+/** Tests that malformed requests, and ports that cannot be opened, give an error with cause and remedy, and harm nothing else. */
 
 import { connect as connectTls } from 'node:tls';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** A connection outlives the certificate with which it was opened, and what the state said of its caller. */
+/** Tests that calls and streams on an open connection end when the caller's certificate expires, unless the caller is a node. */
 
 import test from 'ava';
 import type { Role } from '#evidence/identity.js';

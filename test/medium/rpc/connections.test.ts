@@ -1,4 +1,4 @@
-/** Connections that nobody needs leave the node its files, and none outlives its listener. */
+/** Tests that a listener limits its connections, so that they cannot use up the node's file descriptors, and closes them all when it stops. */
 
 import { promises as dns } from 'node:dns';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** The calls about doubts, served from a real state machine: what each caller gets, and how recent it is. */
+/** Tests the gRPC calls about doubts against a real state machine: which doubts each caller gets, and how recent the response is. */
 
 import test, { type ExecutionContext } from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

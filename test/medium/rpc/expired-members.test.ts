@@ -1,4 +1,4 @@
-/** Certificates of nodes that run out, or are renewed, while the cluster runs: on real sockets. */
+/** Tests on real sockets how nodes treat a peer whose TLS certificate expires or is renewed while the cluster runs. */
 
 import type { TLSSocket } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** What a listener guards beyond the roles: the limits of a refused key, a suspension during a wait, lost trust, and the record of readers. */
+/** Tests a listener's checks beyond roles: rate limits for a refused key, a suspension while a call waits, withdrawn trust, and the recording of reads. */
 
 import { once } from 'node:events';
 import { mock } from 'node:test';

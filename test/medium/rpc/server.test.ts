@@ -1,4 +1,4 @@
-/** A node that stops gives its open calls their time. ./connections.test.ts has the call that never ends. */
+/** Tests that a stopping node waits for its open gRPC calls to finish. ./connections.test.ts covers a call that never ends. */
 
 import test from 'ava';
 import type { GetEntriesResponse__Output } from '#platform/wire/gen/taa/v1/GetEntriesResponse.js';

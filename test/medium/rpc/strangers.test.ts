@@ -1,4 +1,7 @@
-/** The listeners as a node opens them. The one for peers judges certificates itself, because it lets an expired member in. */
+/**
+ * Tests that a node's real listeners refuse callers without a certificate of the cluster. The listener for peers checks certificates
+ * itself, because it admits expired members.
+ */
 
 import { createSecureContext } from 'node:tls';
 import { credentials, type ChannelCredentials } from '@grpc/grpc-js';

@@ -1,5 +1,6 @@
 /**
- * What the people of a subscriber get, call by call: their own, and nothing of another subscriber, not even whether it exists.
+ * Tests for each gRPC method that a subscriber's staff get their own data, and learn nothing of another subscriber, not even that it
+ * exists.
  *
  * The methods come from proto/, and the expectations are written here. Nothing is taken from the rows that a node authorises by, so a wrong
  * row cannot make its own test pass.

@@ -1,4 +1,4 @@
-/** How handshakes share the thread with everything else. */
+/** Tests that a burst of TLS handshakes is paced, so that the node's thread still has time for heartbeats. */
 
 import test from 'ava';
 import { HandshakePacer } from '#rpc/handshake-pace.js';

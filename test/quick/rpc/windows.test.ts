@@ -1,4 +1,4 @@
-/** How many bytes may travel in one round trip. */
+/** Tests the HTTP/2 flow-control windows of nodes and clients, which decide how many bytes may travel in one round trip. */
 
 import { once } from 'node:events';
 import { connect, constants, createSecureServer, type ServerHttp2Stream } from 'node:http2';

@@ -1,4 +1,4 @@
-/** A node that does nothing but remember, behind real listeners with real TLS on loopback. */
+/** A stub of a node that only records the calls that it gets, behind real gRPC listeners with real TLS on loopback. */
 
 import type { ExecutionContext } from 'ava';
 import type { requestCallback } from '@grpc/grpc-js';

@@ -1,4 +1,4 @@
-/** Nodes that have only their network of peers, on real sockets. */
+/** Starts test members that run only the network between nodes, on real sockets, and no other part of a node. */
 
 import { promises as dns } from 'node:dns';
 import type { ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** What a scrape finds in a node that has something to tell of everything. */
+/** A sample `MetricsSnapshot` of a node, with a value for every metric. */
 
 import type { SourceStatus } from '#clock/index.js';
 import type { MetricsSnapshot } from '#node/runtime/metrics/index.js';

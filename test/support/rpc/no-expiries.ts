@@ -1,4 +1,4 @@
-/** For nodes in tests of other services: it knows no certificate. */
+/** A stub of `ExpiryBackend` that knows no certificate, for tests of the other gRPC services. */
 
 import type { ExpiryBackend } from '#rpc/backend.js';
 

@@ -1,4 +1,4 @@
-/** What a tool like grpcurl does to explore a server. */
+/** A gRPC reflection client, which explores a server as a tool like grpcurl does. */
 
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * Real listeners before a real state machine with two subscribers: `s-1` with its device and its person, and a rival. The backend hand out
- * whatever they are asked for, as those of a node do: only the services stand between the two.
+ * A fixture with real listeners and a real state machine that has two subscribers: `s-1`, with a device and a staff member, and a rival.
+ * Like a real node's backends, these backends return whatever they are asked for, so only the gRPC services keep the subscribers' data
+ * apart.
  */
 
 import type { ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** Members whose TLS keys are reported as stolen are shut out, but never so many that consensus would stop. */
+/** Tests that members whose TLS keys are reported as stolen are refused, but never so many members that consensus would stop. */
 
 import test from 'ava';
 import { PeerAdmission } from '#rpc/peers/admission.js';

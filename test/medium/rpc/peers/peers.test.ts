@@ -1,4 +1,4 @@
-/** The network of peers on real sockets: who gets streams, and how a lost peer is found again. */
+/** Tests the network between nodes on real sockets: which callers get message streams, and how a node reconnects to a lost peer. */
 
 import test, { type ExecutionContext } from 'ava';
 import { freePorts } from '#lab/ports.js';

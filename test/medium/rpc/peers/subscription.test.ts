@@ -1,4 +1,4 @@
-/** A node dials a peer that never gets better ever more slowly, and keeps no socket of an attempt that it has given up. */
+/** Tests that a node backs off when it keeps failing to connect to a peer, and closes the socket of each abandoned attempt. */
 
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';

@@ -1,4 +1,4 @@
-/** What staff ask of a node reaches it, and what the node knows of devices, notices and expiries reaches the staff. */
+/** Tests that AdminService passes the staff's requests on to the node, and returns the node's data on devices, notices and expiries. */
 
 import { Metadata } from '@grpc/grpc-js';
 import test, { type ExecutionContext } from 'ava';

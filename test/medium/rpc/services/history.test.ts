@@ -1,4 +1,4 @@
-/** Searches of the log. A list that is missing from an answer means that its tokens are not on record, so no limit may hide one. */
+/** Tests the gRPC searches of the log. If a token list is missing from a response, its tokens count as unrecorded, so no limit may hide a list. */
 
 import test, { type ExecutionContext } from 'ava';
 import { concat } from '#base/bytes.js';

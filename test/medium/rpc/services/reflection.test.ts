@@ -1,7 +1,4 @@
-/**
- * Reflection as a tool like grpcurl uses it: it lists the services of a listener and fetches the files that describe
- * them. Only in a laboratory.
- */
+/** Tests that gRPC reflection lists a listener's services and serves their descriptors to a tool like grpcurl, and does so only in a laboratory. */
 
 import test from 'ava';
 import type { ListenerName } from '#platform/wire/methods.js';

@@ -1,4 +1,4 @@
-/** All subscribers share one fair queue, so no call may keep its turn while it waits for an index. */
+/** Tests that a call of SubscriberService that waits for an index does not block the queue that all subscribers share. */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** What a caller may send at once: a few kilobytes kept a node busy for a tenth of a second. */
+/** Tests that compressed messages, and too many messages at once, are refused unread. A few kilobytes could otherwise block a node for 0.1 s. */
 
 import { once } from 'node:events';
 import { connect, constants, type IncomingHttpHeaders } from 'node:http2';

@@ -1,4 +1,4 @@
-/** A register whose notes are more than one answer holds. */
+/** Tests that the register's entries are split into pages when their notes are too large for one gRPC response. */
 
 import test from 'ava';
 import { entryPage } from '#rpc/services/entry-page.js';

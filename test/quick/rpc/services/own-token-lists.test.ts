@@ -1,4 +1,4 @@
-/** Who may search for token lists, and which node may answer. */
+/** Tests that a TSA finds only its own token lists, and that only a node that holds every record answers the search. */
 
 import test from 'ava';
 import { RpcError } from '#platform/wire/rpc-error.js';

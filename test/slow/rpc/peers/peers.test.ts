@@ -1,4 +1,4 @@
-/** The network of peers behind a slow name service, and with full lanes. */
+/** Tests the network between nodes when DNS lookups are slow, and when the queues of the lanes are full. */
 
 import test from 'ava';
 import { DEFAULT_LIMITS } from '#raft/timing.js';
