@@ -1,4 +1,4 @@
-/** The codes with which TSAs say that they refuse their customers for a cause of their own. They are shown to people, and decide nothing. */
+/** The codes with which a TSA reports that it refuses its customers because of a local problem. The codes are only shown to people, and decide nothing. */
 
 /** The code of each closed TSA, by the id of its device. */
 export type Closures = ReadonlyMap<string, string>;

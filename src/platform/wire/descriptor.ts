@@ -1,6 +1,6 @@
 /**
- * The services of proto/, loaded once. Conversion settings are fixed here: 64-bit integers as decimal strings, enums by name, every
- * default present. The generated types in ./gen describe the same.
+ * Loads the gRPC service definitions of proto/, once. Conversion settings are fixed here: 64-bit integers as decimal strings, enums by
+ * name, every default present. The generated types in ./gen describe the same.
  */
 
 import type { MethodDefinition, PackageDefinition } from '@grpc/proto-loader';

@@ -1,4 +1,4 @@
-/** A message is not valid protobuf, or a field is outside the range that proto/ states. */
+/** The error for a message that is not valid protobuf, or that has a field outside the range that proto/ states. */
 export class MalformedMessage extends Error {
   override readonly name = 'MalformedMessage';
   readonly code = 'MALFORMED_MESSAGE';

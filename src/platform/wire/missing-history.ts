@@ -1,6 +1,6 @@
 /**
- * What people are told about old records that a node lacks, and what a caller makes of that refusal. The node refuses with `CATCHING_UP`,
- * because that reason makes clients ask the next node. The error's `missingHistory` tells whether waiting will help.
+ * The error for a request for old records that a node lacks: its text for people, and how a caller interprets it. The node refuses with
+ * `CATCHING_UP`, because that reason makes clients ask the next node. The error's `missingHistory` says whether waiting will help.
  */
 
 import type { RpcError } from './rpc-error.js';

@@ -1,4 +1,4 @@
-/** What the gRPC services and a node pass to each other. */
+/** The types of the values that the gRPC services and a node pass to each other. */
 
 import type { SessionRequest, StopOrderMessage } from './messages.js';
 

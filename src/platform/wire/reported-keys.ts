@@ -1,4 +1,4 @@
-/** What nodes and `taactl` say while a signing key that was reported as compromised still works, which it does until its holder is suspended. */
+/** The warning of nodes and `taactl` about a signing key that was reported as compromised. Such a key works until its holder is suspended. */
 
 import type { Person } from '#evidence/members/people.js';
 

@@ -1,6 +1,6 @@
 /**
- * The facts that an error of a node carries beside its sentence, so that programs need not read the sentence. They travel in the
- * `metadata` of the error's details, which docs/reference/error-reasons.md describes.
+ * The structured fields that a node's error carries beside its message, so that programs need not parse the message. The fields travel in
+ * the `metadata` of the error's details, which docs/reference/error-reasons.md describes.
  */
 
 /** Why a node cannot answer a question about old records. Its reason is `CATCHING_UP` in each case. */

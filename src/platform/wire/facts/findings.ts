@@ -1,6 +1,6 @@
 /**
- * The facts that a node's status carries beside the sentences of its findings, so that `taactl doctor` and the console need not read the
- * sentences.
+ * The structured fields that a node's status carries beside the message of each finding, so that `taactl doctor` and the console need not
+ * parse messages.
  */
 
 /** What is wrong with the link from a peer. */

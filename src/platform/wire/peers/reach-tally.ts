@@ -1,4 +1,4 @@
-/** What the connected TSAs report of their way to each node. Each node tallies its own sessions, and adds the tallies of its peers. */
+/** Counts how many TSAs report that they can or cannot reach each node. Each node tallies its own sessions, and adds the tallies of its peers. */
 
 import type { ReachReport } from '../messages.js';
 

@@ -1,5 +1,5 @@
 /**
- * What every outgoing TLS connection shares: the server's certificate is always checked, and a refusal names the setting that mends it.
+ * The common setup of all outgoing TLS connections. The server's certificate is always checked, and a refusal names the setting to correct.
  * test/medium/network/foreign-certificate.test.ts tries each kind of connection, and fails for a file that adds an untried kind.
  */
 
