@@ -1,4 +1,4 @@
-/** The word and the colour of each answer. */
+/** The label and the colour with which each answer of a verifier, such as Yes or In doubt, is shown. */
 
 import type { Answer, Shown } from '../answer/answer.js';
 import { bilingual, type Bilingual, type Tone } from './text.js';

@@ -1,4 +1,4 @@
-/** The one place where reasons (../reasons/table.ts) become sentences, for a reader and at a present time. */
+/** Turns the reasons for an answer (../reasons/table.ts) into sentences, given the kind of reader and the present time. No other file does so. */
 
 import type { TaiNs } from '#base/time/types.js';
 import { asSentence, joinClauses, joinSentences, type Bilingual } from './text.js';

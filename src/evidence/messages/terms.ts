@@ -1,4 +1,4 @@
-/** The terms that depend on the reader. Auditors and operators register units and set up interlocks, and the holder of a document knows neither. */
+/** Two vocabularies for messages: technical terms such as "unit" and "interlock" for auditors, and plain words for the holder of a document. */
 
 import { bilingual, type Bilingual } from './text.js';
 

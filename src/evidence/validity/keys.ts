@@ -1,6 +1,7 @@
 /**
- * Which public keys a signature pins down. For a given signature, anybody can compute an RSA key with an exponent of his choice, or a curve
- * with parameters of his choice, under which that signature verifies, and he then knows the secret of that key.
+ * Decides which kinds of public key can be identified by a signature that they verify. For a given signature, a forger can compute an RSA
+ * key with a chosen exponent, or a curve with chosen parameters, under which that signature verifies. The forger then knows the private
+ * key.
  */
 
 import { hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Reads OCSP responses (RFC 6960 §4.2). ./revocation.ts decides whether the CA stands behind one. */
+/** Reads OCSP responses (RFC 6960 §4.2). ./revocation.ts decides whether the CA has authorised the signer of a response. */
 
 import { equalBytes } from '#base/bytes.js';
 import { contentKey, remembering } from '#base/caches/remember.js';

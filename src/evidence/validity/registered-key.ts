@@ -1,6 +1,6 @@
 /**
- * What CRLs and OCSP responses say against a token whose key a TAA has registered (RFC 3161 §4). No root is needed, because the TAA's
- * evidence proves which certificates are the unit's, and a certificate's signature shows its CA.
+ * Checks CRLs and OCSP responses for a revocation that affects a token whose key a TAA has registered (RFC 3161 §4). No root is needed,
+ * because the TAA's evidence proves which certificates belong to the unit, and a certificate's signature identifies its CA.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,8 +1,9 @@
 /**
  * Sums up what a CA has said about one of its certificates, in all the CRLs and OCSP responses at hand.
  *
- * Invariant: only the key that signed the certificate, or an OCSP responder that this key has appointed, can revoke or clear it. Any
- * revocation outweighs any clean data, because a thief would bring the last clean CRL. Only a hold can end.
+ * Invariant: only the key that signed the certificate, or an OCSP responder that this key has appointed, can revoke or clear it. A
+ * revocation outweighs any data that shows the certificate as good, because a thief would present the last CRL from before the revocation.
+ * Only a suspension (`certificateHold`) can end.
  */
 
 import { contentKey } from '#base/caches/remember.js';

@@ -1,4 +1,4 @@
-/** What certificates, CRLs and OCSP responses have in common: a signed part, extensions and times. */
+/** Reads the structures that certificates, CRLs and OCSP responses have in common: a signed part, extensions and times. */
 
 import { latin1Of } from '#base/bytes.js';
 import { constantContentKey } from '#base/caches/remember.js';

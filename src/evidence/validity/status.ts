@@ -1,4 +1,4 @@
-/** What one CRL or OCSP response says about one certificate. */
+/** The revocation status that one CRL or OCSP response gives one certificate. */
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { Tag, type DerReader } from '#base/der.js';

@@ -1,4 +1,4 @@
-/** What an answer says about the outside time-stamps on its audits. */
+/** The lines of an answer about the anchors (time-stamps of outside services) that date its audits. */
 
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import {

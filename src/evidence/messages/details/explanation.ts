@@ -1,4 +1,4 @@
-/** The lines of the details that keep a reader from a wrong conclusion: whose evidence this is, what is only claimed, and what decides. */
+/** Explanatory lines in the details of an answer: which TSA the evidence is of, which time is only claimed, and which evidence decides. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiInterval } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** What the answer says about a token whose time-stamping unit serves several devices. */
+/** The lines of an answer about a token whose time-stamping unit serves several devices. */
 
 import { deviceCause } from '../../answer/moment-reasons.js';
 import { bidiIsolate, bilingual, joinSentences, type Bilingual, type Line } from '../text.js';

@@ -1,4 +1,4 @@
-/** Words the parts of an answer about a moment (../../answer/parts.ts) for its details: why each part has its answer, and what to keep in mind. */
+/** The texts that explain each part of an answer about a moment (../../answer/parts.ts): the reason for its result, and what to keep in mind. */
 
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';

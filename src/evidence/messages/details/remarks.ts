@@ -1,4 +1,4 @@
-/** The sentence that follows the reason of a part in the details, for auditors: what to fetch, or what to keep in mind. */
+/** The remarks for auditors that follow each reason in the details of an answer. A remark says what to fetch, or what to keep in mind. */
 
 import { taiNs } from '#base/time/types.js';
 import { bilingual, instant, type Bilingual } from '../text.js';

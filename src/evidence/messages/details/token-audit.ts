@@ -1,4 +1,4 @@
-/** What answers and certificates say about a TSA that is audited by its time-stamp tokens, and therefore has no interlock. */
+/** The lines of answers and certificates about a TSA that is audited by its time-stamp tokens, and therefore has no interlock. */
 
 import { hexOf } from '#base/bytes.js';
 import type { Language } from '#base/language.js';

@@ -1,4 +1,4 @@
-/** The sentences about what later revisions did to a PDF. None repeats text from the file. */
+/** The sentences that describe how later revisions changed a PDF. No sentence repeats text from the PDF. */
 
 import { bilingual, type Bilingual } from '../text.js';
 import type { Addition } from '../../reasons/table.js';

@@ -1,4 +1,4 @@
-/** What the sentences of this folder share. Each is a clause: it has no capital letter and no final stop, and never begins with a name. */
+/** Types and helpers for the sentences of this folder. Each is a clause: it has no capital letter and no final stop, and never begins with a name. */
 
 import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The sentences whose codes programs do not get: the warnings about a document, and the text of a caller's own judge. */
+/** The sentences that programs get without a reason code: the warnings about a document, and the text from a `Judge` that the caller supplies. */
 
 import { bidiIsolate, bilingual, counted } from '../text.js';
 import { partNames } from './files.js';
