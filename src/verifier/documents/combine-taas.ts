@@ -1,4 +1,4 @@
-/** Makes one judge of the evidence of several TAAs. */
+/** Combines the evidence of several TAAs into one `Judge`, which gives the answer for each time-stamp token. */
 
 import { combineAnswers, hasWeight, keysAtStake, type TaaAnswer } from '#evidence/answer/several-taas.js';
 import type { Theft } from '#evidence/answer/theft.js';

@@ -2,7 +2,7 @@
  * Applies `taactl check --confirmed`, with which a holder accepts only confirmed tokens. An unconfirmed token then dates no document, but
  * says nothing against one either. For example, a supplier's unconfirmed stamp does not fail an invoice that its holder has had stamped again.
  *
- * Invariant: the demand makes no answer better, and leaves every answer that speaks against a token.
+ * Invariant: the option makes no answer better, and keeps every answer that speaks against a token.
  */
 
 import { isCovered, shownAnswer } from '#evidence/answer/answer.js';

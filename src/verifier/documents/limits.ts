@@ -1,4 +1,4 @@
-/** The limits of the readers of documents. A PDF, and a document beside its token, may have any size. */
+/** The limits that apply when documents and their stamp files are read. A PDF, and a document with a separate token file, may have any size. */
 
 import { MAX_TOKEN_BYTES } from '#evidence/token/envelope.js';
 

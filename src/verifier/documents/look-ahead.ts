@@ -1,4 +1,4 @@
-/** Examines documents ahead of their judgement, so that a judge that asks a cluster or a web server can fetch the evidence of many tokens at once. */
+/** Examines documents before their tokens are judged, so that the evidence of many tokens can be fetched at once from a cluster or a web server. */
 
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { ExaminedFile } from './examine-folder.js';

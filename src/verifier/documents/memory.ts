@@ -1,6 +1,7 @@
 /**
- * What checks have found in one file, for a reader who checks the same files again and again, as the page does whenever a file or evidence
- * is added. It holds findings and digests, and never the file's bytes. Its owner must replace it if the file has changed.
+ * Caches what checks have found in one file, for callers that check the same files repeatedly, as the verification page does whenever a
+ * file or evidence is added. The cache holds results and digests, and never the file's bytes. The caller must replace the cache if the file
+ * has changed.
  */
 
 import type { HashName } from '#base/crypto.js';

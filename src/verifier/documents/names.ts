@@ -1,4 +1,4 @@
-/** What the names of files suggest. A name only says where to look first; hashes decide. */
+/** Guesses from file names what a file is, and to which document it belongs. A name only says where to look first; hashes decide. */
 
 import { isSystemFolder } from '#base/system-folders.js';
 import type { EvidenceKind } from '#evidence/file-kinds.js';

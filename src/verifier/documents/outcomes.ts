@@ -1,4 +1,4 @@
-/** What a check can find out without evidence about the TSA's clock. */
+/** The outcomes that a check of a document can reach without evidence about the TSA's clock, such as Altered. */
 
 import { codeOf } from '#base/thrown.js';
 import { DerError } from '#base/der.js';

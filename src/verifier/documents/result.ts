@@ -1,6 +1,6 @@
 /**
- * Makes one result for a document from the findings about its stamps. The terminal, the report and the CSV file all show this result.
- * One finding decides the result, and `documentRules` chooses that finding. The others become remarks and warnings.
+ * Makes one result for a document from the results of its stamps. The terminal, the report and the CSV file all show this result.
+ * `documentRules` chooses the stamp that decides. The results of the other stamps become remarks and warnings.
  */
 
 import type { TaiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** What a reader does about a document when the web server of a TAA has failed, and no recent copy stands in for its files. */
+/** Adjusts the result of a document when the TAA's web server has failed, and no recent copy of the published evidence is at hand. */
 
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { JudgedDocument } from './result.js';

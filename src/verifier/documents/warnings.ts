@@ -1,7 +1,7 @@
 /**
- * What a reader must know about a document that matches its stamp. That stamp says nothing of the time before it, so whoever edits a
- * document can have it stamped again. A warning names a sign of such an edit, or a place where the check could not look for one.
- * Two further warnings are about the key of the stamp.
+ * Finds the warnings for a document that matches its stamp. A stamp proves nothing about earlier times, so whoever edits a document can
+ * have it stamped again. A warning names a sign of such an edit, or a place where the check could not look for one. Two further warnings
+ * are about the key of the stamp.
  */
 
 import type { TaiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The entry's answer for one audit certificate, by the same examination as `taactl cert verify`. */
+/** Gives the answer of `Verifier` for one audit certificate, by the same examination as `taactl cert verify`. */
 
 import type { Overdue } from '#evidence/age/overdue.js';
 import { answerOfRefusal, type Answer } from '#evidence/answer/answer.js';

@@ -1,4 +1,4 @@
-/** The options of a `Verifier` about the certificates of TSAs, in the form that the examination takes. */
+/** Converts the options of a `Verifier` about the X.509 certificates of TSAs into the form that ../examination takes. */
 
 import { readValidationFile } from '#evidence/validity/containers.js';
 import { MAX_CRL_BYTES } from '#evidence/validity/crl.js';

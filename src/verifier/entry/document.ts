@@ -1,4 +1,4 @@
-/** The entry's answer for one document. It lays the sender's files out as a folder, and examines that folder as `taactl check` does. */
+/** Gives the answer of `Verifier` for one document. The sender's files are laid out as a folder, which is examined as `taactl check` does. */
 
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** The entry's check of many files, by the same examination as `taactl check`. */
+/** Implements `Verifier.checkFiles`, which checks many files by the same examination as `taactl check`. */
 
 import type { TaiNs } from '#base/time/types.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';

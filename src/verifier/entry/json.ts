@@ -1,4 +1,4 @@
-/** Turns the values of an answer into plain JSON, as the entry returns them. */
+/** Turns the values of an answer into the plain JSON that `Verifier` returns. */
 
 import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The entry's answer about a time without a token, by the same examination as `taactl cert verify --at`. */
+/** Gives the answer of `Verifier` about a time without a token, by the same examination as `taactl cert verify --at`. */
 
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';

@@ -1,6 +1,7 @@
 /**
- * The entry of `taa/verify`. It holds the trust in one or several TAAs and the caller's evidence, and answers for documents, audit
- * certificates and times. It has no rule of its own: `taactl` and the verification page reach their answers through the same examination.
+ * `Verifier`, the main class of `taa/verify`. It holds one or several trusted TAAs and the caller's evidence, and answers for documents,
+ * audit certificates and times. It has no rule of its own: `taactl` and the verification page reach their answers through the same
+ * examination.
  */
 
 import { nodeVerifier } from '#base/crypto.js';

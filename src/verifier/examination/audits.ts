@@ -1,6 +1,6 @@
 /**
- * Examines the files of one certificate, one token or one time, for `taactl cert verify`, the page and `Verifier`. They supply the files,
- * the trusted TAAs and the question, and show what this returns.
+ * Examines the files of one certificate, one token or one time, for `taactl cert verify`, the verification page and `Verifier`. These
+ * callers supply the files, the trusted TAAs and the question, and show what this returns.
  */
 
 import { equalBytes } from '#base/bytes.js';

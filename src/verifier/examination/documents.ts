@@ -1,6 +1,6 @@
 /**
- * Examines documents, for `taactl check`, the page and `Verifier`. They supply the files and the trusted TAAs, and show what this returns:
- * a result for each document, and a role for each other file.
+ * Examines documents, for `taactl check`, the verification page and `Verifier`. These callers supply the files and the trusted TAAs, and
+ * show what this returns: a result for each document, and a role for each other file.
  */
 
 import { hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Feeds the pools with the evidence among documents. Proofs and hourly lists can be many, so they are read when a token needs them. */
+/** Adds the evidence files among the checked files to each TAA's evidence pool. Proof files and hourly lists can be many, so they are read on demand. */
 
 import { hexOf } from '#base/bytes.js';
 import { contentKey, remembering } from '#base/caches/remember.js';

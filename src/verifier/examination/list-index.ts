@@ -1,6 +1,6 @@
 /**
- * Finds a token's records among the hourly lists of a check. A year of lists can take gigabytes, so only the records of the check's own
- * tokens are kept. A list is read for all those tokens at once, so the order of the documents makes no difference to the cost.
+ * Finds a token's records among the hourly list files of a check. A year of lists can take gigabytes, so only the records of the check's
+ * own tokens are kept. A list is read for all those tokens at once, so the order of the documents makes no difference to the cost.
  */
 
 import { hexOf } from '#base/bytes.js';

@@ -1,9 +1,9 @@
 /**
- * Decides which hourly lists a check fetches together, for `taactl check`, the page and `Verifier`. One list after the other would cost a
- * round trip for each hour of a year.
+ * Decides which hourly list files a check fetches in parallel, for `taactl check`, the verification page and `Verifier`. Fetching one after
+ * the other would cost a round trip for each hour of a year.
  *
- * Invariant: the server learns no further hour. A list is fetched early only for a token that is about to be judged, and only if that
- * token's own answer, with its proof files and all other evidence, names the list.
+ * Invariant: fetching early reveals no additional hour to the server. A list is fetched early only for a token that is about to be judged,
+ * and only if that token's own answer, with its proof files and all other evidence, names the list.
  */
 
 import { hexOf } from '#base/bytes.js';

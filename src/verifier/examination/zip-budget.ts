@@ -1,6 +1,7 @@
 /**
- * Limits the memory that the evidence of one ZIP file may take together. Each file has a budget of its own, but a few kilobytes can unpack
- * to thousands of such files. Only what must be in memory at the same time adds up, so a year of proofs or hourly lists stays allowed.
+ * Limits the total memory that the evidence files in one ZIP file may take. Each evidence file has its own memory limit, but a few
+ * kilobytes can unpack to thousands of such files. Only files that must be in memory at the same time count, so a year of proof files or
+ * hourly lists stays allowed.
  */
 
 import { contentKey } from '#base/caches/remember.js';

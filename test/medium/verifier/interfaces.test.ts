@@ -1,4 +1,4 @@
-/** The same files get the same answer about the clock from `taactl check`, `cert verify`, the page, the console and the library. */
+/** Tests that the same files get the same answer about the clock from `taactl check`, `cert verify`, verify.html, the console and `taa/verify`. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Gives the same files to each interface that takes evidence, and brings their answers into one form. The page's code runs in this process. */
+/** Gives the same files to each interface of the verifier, and converts the answers to one form. The code of verify.html runs in this process. */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

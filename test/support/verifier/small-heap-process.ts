@@ -1,4 +1,4 @@
-/** Gives files to one interface, in a process whose heap the caller has limited. Prints the answer for a.txt. */
+/** A child process with a limited heap that gives files to one interface of the verifier, and prints the answer for the document a.txt. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Documents whose stamps come from units of an OpenSSL CA, and one question about them to `taactl check`, the page and `Verifier`. */
+/** Builds documents stamped by units that an OpenSSL CA has certified, and checks them with `taactl check`, verify.html and `Verifier`. */
 
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

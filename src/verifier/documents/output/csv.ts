@@ -1,4 +1,4 @@
-/** A check for a spreadsheet. Each stamp has a row, which repeats the circumstances, so that it stays a record when rows are filtered. */
+/** Writes the result of a check as CSV. Each stamp has a row that repeats the circumstances of the check, so that a filtered sheet keeps them. */
 
 import { csvOf } from '#base/csv.js';
 import { languages, type Language } from '#base/language.js';

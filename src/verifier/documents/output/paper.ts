@@ -1,4 +1,7 @@
-/** What the report and the CSV file show beyond the record of a check: the reader's own words for each document, and the audits. */
+/**
+ * The additions that the report and the CSV file show beside the results of a check: the caller's titles and columns for each document, and
+ * the audits.
+ */
 
 import type { CheckRecord } from '../record.js';
 import type { DocumentResult } from '../rows.js';

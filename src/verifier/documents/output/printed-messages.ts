@@ -1,4 +1,7 @@
-/** What `taactl cert verify` and the verification page say about a printed audit certificate, beside the answer for its attachments. */
+/**
+ * The messages of `taactl cert verify` and the verification page about an audit certificate in PDF form, shown beside the answer for its
+ * attached evidence.
+ */
 
 import { certifiedReason, type JudgedCertificate } from '#evidence/answer/certificate.js';
 import { contradictionReasons } from '#evidence/answer/doubt-reasons.js';

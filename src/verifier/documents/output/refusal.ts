@@ -1,4 +1,4 @@
-/** What programs get about a file that is not used as evidence. */
+/** The fields that tell a program why a file was not used as evidence. */
 
 import { explainRefusal } from '#evidence/messages/render.js';
 import type { Reason, ReasonCode } from '#evidence/reasons/reason.js';

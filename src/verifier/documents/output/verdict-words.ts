@@ -1,4 +1,4 @@
-/** The words for a token whose answer rests on no single audits, for `taactl cert verify` and the page. */
+/** Describes a token's answer that does not rest on individual audit records, for `taactl cert verify` and the verification page. */
 
 import type { TaiNs } from '#base/time/types.js';
 import { isCovered, shownAnswer } from '#evidence/answer/answer.js';

@@ -1,4 +1,4 @@
-/** A token is for bytes and not for a name, so an identical copy of a stamped document has the stamps of its original. */
+/** Gives an identical copy of a stamped document the stamps of the original, because a token covers bytes and not a file name. */
 
 import { hexOf } from '#base/bytes.js';
 import type { HashName } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** What a token or a signature beside a file may cover instead of the whole file. */
+/** Finds the parts of a file that a separate token or signature may cover instead of the whole file, such as an earlier revision of a PDF. */
 
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { createHasher, type HashName } from '#base/crypto.js';

@@ -1,6 +1,7 @@
 /**
- * The changes that stamping, signing and adding validation data make; docs/reference/pdf-revisions.md lists them. Everything else must be
- * equal. A rule exempts a key of a dictionary, never an object: an object that the pages use is compared whoever else refers to it.
+ * Defines the changes that a later revision of a PDF may make in order to stamp, sign or add validation data
+ * (docs/reference/pdf-revisions.md). Everything else must be equal in both revisions. A rule exempts a key of a dictionary, never an
+ * object: an object that the pages use is always compared, even if an exempt key also refers to it.
  */
 
 import type { Reason } from '#evidence/reasons/reason.js';

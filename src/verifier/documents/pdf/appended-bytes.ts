@@ -1,6 +1,6 @@
 /**
- * Accounts for every byte after a stamp. A viewer that meets a mistake ignores the cross-references, and takes whatever looks like an
- * object. So later revisions may hold neither such a mistake nor anything for that viewer to find.
+ * Checks every byte that was appended to a PDF after a stamp. A viewer that meets a syntax error ignores the cross-references, and uses
+ * whatever looks like an object. So later revisions may hold neither such an error nor hidden objects for that viewer to find.
  */
 
 import { latin1Of } from '#base/bytes.js';

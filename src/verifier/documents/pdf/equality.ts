@@ -1,4 +1,4 @@
-/** Walks the object graphs of two revisions in step, and exempts nothing. */
+/** Compares the object graphs of two revisions of a PDF for strict equality. The exemptions are in ./allowed-changes.ts. */
 
 import { equalBytes } from '#base/bytes.js';
 import type { Decryption } from './decryption.js';

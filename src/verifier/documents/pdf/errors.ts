@@ -1,4 +1,4 @@
-/** Why the reader gives up on a PDF, and its limits. No reason repeats text from the file. */
+/** The errors and the limits of the PDF parser. No error message repeats text from the file. */
 
 import type { Reason } from '#evidence/reasons/reason.js';
 

@@ -1,4 +1,7 @@
-/** Looks where a scan of a PDF's bytes cannot see a stamp, so that "no stamp" is said only if it is true, and a new stamp hides no old one. */
+/**
+ * Searches the parts of a PDF that a scan of its raw bytes cannot see, so that "no stamp" is said only if it is true, and a new stamp hides
+ * no old stamp.
+ */
 
 import { outcomes } from '../outcomes.js';
 import type { Fault } from '../rows.js';

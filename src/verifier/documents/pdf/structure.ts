@@ -1,6 +1,6 @@
 /**
- * Finds the pages and form fields of a revision. An object is a page or a field because of where it stands, not because of the `/Type` that
- * it claims.
+ * Finds the pages and form fields of a revision of a PDF. An object is a page or a field because of its place in the object tree, not
+ * because of the `/Type` that it claims.
  */
 
 import { malformed, requireWithin } from './errors.js';

@@ -1,4 +1,4 @@
-/** Which unsigned attributes of a CMS signature an archive time-stamp covers. Anybody can add others afterwards. */
+/** Determines which unsigned attributes of a CMS signature an archive time-stamp covers. Anybody can add further attributes afterwards. */
 
 import { concat, hexOf } from '#base/bytes.js';
 import { tokenDigest } from '#base/crypto.js';

@@ -1,9 +1,9 @@
 /**
- * Adds what certificates, CRLs and OCSP responses say to the answers of the TAAs. The data in a document counts for that document, so this
- * step follows the evidence pools, whose answer about a token is the same for all documents.
+ * Adjusts the TAAs' answer about a token by X.509 certificates, CRLs and OCSP responses. Such data inside a document counts for that
+ * document, so this step runs after the TAAs' evidence, which gives a token the same answer in all documents.
  *
  * Invariant: the step takes a Yes away only by a revocation that the unit's own CA has signed, or while a sender may be hiding such a
- * revocation from it. It never gives a Yes. It gives Valid only if no TAA has anything to say about the token.
+ * revocation. The step never gives a Yes, and gives Valid only if no TAA has anything to say about the token.
  */
 
 import { remembering } from '#base/caches/remember.js';

@@ -1,4 +1,4 @@
-/** Which stamp of a document proves that another of its stamps existed, as in PAdES-LTA and CAdES-A. */
+/** Determines which stamp of a document proves that another stamp of that document existed, as in PAdES-LTA and CAdES-A. */
 
 import { equalBytes } from '#base/bytes.js';
 import type { FoundStamp, StampFinding } from '../stamp.js';

@@ -1,4 +1,4 @@
-/** The CRLs that one check fetches through the reader's function. Each address is asked once. */
+/** Fetches the CRLs for one check through a function that the caller supplies. Each URL is requested once. */
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { crlAddresses, type ForeignCertificate } from '#evidence/validity/certificate.js';

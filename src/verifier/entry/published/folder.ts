@@ -2,7 +2,8 @@
  * The published folder of one TAA, as a `Verifier` knows it. This file reads and verifies the folder's files, and decides when a cached
  * file is read again. ./visit.ts decides which files a token needs.
  *
- * Invariant: the doubts of every file that was ever read are in the TAA's pool, so neither the server nor the cache takes a doubt back.
+ * Invariant: the doubts of every file that was ever read are kept in the pool of that TAA's evidence, so neither the server nor the cache
+ * can make a doubt disappear.
  */
 
 import { hexOf } from '#base/bytes.js';

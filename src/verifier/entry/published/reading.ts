@@ -1,4 +1,4 @@
-/** Makes a transport of the caller's function that reads a published file. */
+/** Wraps the caller's `read` function, which fetches a TAA's published files, as the `Transport` that the verifier uses. */
 
 import { codeOf } from '#base/thrown.js';
 import { downloadError, readResponse } from '../../fetching/response.js';

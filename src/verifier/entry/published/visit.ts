@@ -1,4 +1,4 @@
-/** What one check of a `Verifier` asks of the published folders: the files that its tokens need, and nothing else. */
+/** Requests from the TAAs' published folders the files that the tokens of one check need, and no other files. */
 
 import { hexOf } from '#base/bytes.js';
 import type { TaiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** `taactl check` on files as people have them. Its answers from a log are tested with a cluster. */
+/** Tests `taactl check` on realistic files and folders. The answers that need a running cluster are tested elsewhere. */
 
 import {
   mkdirSync,

@@ -1,4 +1,4 @@
-/** Folders as people have them: which token belongs to which document, what is opened, and what is skipped. */
+/** Tests the check of realistic folders: which token is paired with which document, and which files are opened or skipped. */
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

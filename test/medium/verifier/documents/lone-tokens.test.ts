@@ -1,4 +1,4 @@
-/** A TSA has its tokens but never the documents. After a doubt, it learns from a check of those tokens which of them the doubt hits. */
+/** Tests the check of tokens without their documents. A TSA has only the tokens, and learns in this way which tokens a doubt affects. */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Random histories of an invoice: every output of a check shows the one result that a naive model gives it. */
+/** Tests with random histories of an invoice that every output of a check shows the same result as a naive model. */
 
 import test from 'ava';
 import {

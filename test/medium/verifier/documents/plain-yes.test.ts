@@ -1,4 +1,4 @@
-/** Only a confirmed token gets a plain Yes, and a holder can demand one. */
+/** Tests that only a confirmed token gets a plain Yes, and that the holder of a document can demand confirmed tokens. */
 
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';

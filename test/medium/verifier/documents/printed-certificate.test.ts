@@ -1,4 +1,4 @@
-/** Taking the evidence out of a PDF: as it was printed, as other programs save it, and as a forger builds it. */
+/** Tests extracting the evidence from the PDF of an audit certificate: the original, copies saved by other programs, and forgeries. */
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Proof files and hourly lists as a user of `taactl check` and of verify.html meets them. */
+/** Tests how `taactl check` and verify.html find, use and save proof files and hourly list files. */
 
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The result of a document names only a prospect that can come true for that document, and only advice that fits its token. */
+/** Tests that a provisional result predicts only a final answer that the document can really get, and gives only advice that fits the document's token. */
 
 import test from 'ava';
 import type { Bilingual } from '#evidence/messages/text.js';

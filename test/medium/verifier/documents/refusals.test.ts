@@ -1,4 +1,4 @@
-/** Signature files and ZIP files that are malformed or exceed a limit. Each gets a row that names the cause. */
+/** Tests that a signature file or ZIP file that is malformed or exceeds a limit gets a result row that names the cause. */
 
 import test from 'ava';
 import { MAX_BER_ELEMENTS } from '#base/ber.js';

@@ -1,4 +1,4 @@
-/** One check with the evidence of two clusters, on the page and with `taactl check`. */
+/** Tests a check of documents with the evidence of two TAAs, on the verification page and with `taactl check`. */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Each place where CAdES can hold a time-stamp: the stamp dates its own document, and no edited one. */
+/** Tests each place where a CAdES signature can hold a time-stamp: the stamp must date the signed document, but not an edited copy. */
 
 import test from 'ava';
 import { concat } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** A second stamp hides no edit: the document fails, or it keeps its Yes and gets a warning. An honest document gets none. */
+/** Tests that stamping an edited document again does not hide the edit: the document fails or gets a warning. An unedited document gets no warning. */
 
 import { createHash } from 'node:crypto';
 import test from 'ava';

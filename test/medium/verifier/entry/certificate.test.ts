@@ -1,4 +1,4 @@
-/** What the entry of `taa/verify` says about an audit certificate. */
+/** Tests the answers that `Verifier` of `taa/verify` gives about an audit certificate. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

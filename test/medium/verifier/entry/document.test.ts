@@ -1,4 +1,4 @@
-/** What the entry of `taa/verify` tells a document service about each upload. */
+/** Tests the results of `Verifier.checkDocument`, with which a document service checks each upload. */
 
 import test from 'ava';
 import { bytesOf, hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** What the entry of `taa/verify` says about many files at once. */
+/** Tests `Verifier.checkFiles`, which checks many files at once. */
 
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -1,4 +1,4 @@
-/** The example intake as a program, against a web server. test/slow/deploy/examples.test.ts runs it from the packed libraries. */
+/** Runs the program in examples/intake against a local web server. test/slow/deploy/examples.test.ts runs that example with the packed libraries. */
 
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';

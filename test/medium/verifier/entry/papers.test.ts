@@ -1,4 +1,4 @@
-/** The report and the CSV file that the entry of `taa/verify` writes. test/slow/verifier/pages/printed-report.test.ts prints the report. */
+/** Tests the report and the CSV file that `Verifier` writes. test/slow/verifier/pages/printed-report.test.ts prints the report. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

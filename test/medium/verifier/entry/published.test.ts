@@ -1,4 +1,4 @@
-/** A `Verifier` that reads the published folder of its TAA: what it asks for, when it asks again, and what a bad server can do to it. */
+/** Tests a `Verifier` that reads its TAA's published folder: which files it requests, when it requests them again, and how it copes with a bad server. */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** A `Verifier` that trusts the old and the new TAA of a TSA that has moved. */
+/** Tests a `Verifier` that trusts two TAAs, because a TSA has switched from one TAA to the other. */
 
 import test from 'ava';
 import { NS_PER_MS } from '#base/time/types.js';

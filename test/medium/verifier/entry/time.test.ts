@@ -1,4 +1,4 @@
-/** What the entry of `taa/verify` says about a time without a token. */
+/** Tests the answers that `Verifier` of `taa/verify` gives about a time without a token. */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Whom the entry of `taa/verify` trusts, what it keeps between checks, and how it meets a caller's mistakes. */
+/** Tests which genesis a `Verifier` accepts, what it keeps between checks, and how it reports a caller's mistakes. */
 
 import { randomBytes } from 'node:crypto';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** No file within the stated limits exhausts a heap of 256 MB, and no mistake of a caller is blamed on the sender. */
+/** Tests that no file within the stated limits exhausts a heap of 256 MB, and that a caller's wrong argument is not blamed on a document's sender. */
 
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

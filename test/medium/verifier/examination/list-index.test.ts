@@ -1,4 +1,4 @@
-/** A check reads an hourly list at most twice, and keeps only its own tokens' records. The tests count that work. */
+/** Tests that a check reads an hourly list file at most twice, and keeps only the records of the tokens that are being checked. */
 
 import { mock } from 'node:test';
 import test from 'ava';

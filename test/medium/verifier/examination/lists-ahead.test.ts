@@ -1,4 +1,4 @@
-/** `taactl check` and `Verifier` fetch hourly lists together, and only those that their answers need. */
+/** Tests that `taactl check` and `Verifier` fetch hourly list files in parallel, and only the files that the answers need. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Contents decide, and names only hint: no other file's name, damage or number fails a document that its own stamp matches. */
+/** Tests that a document with a matching stamp of its own never fails because other files are misleadingly named, damaged or numerous. */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

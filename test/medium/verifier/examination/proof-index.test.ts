@@ -1,4 +1,4 @@
-/** A check opens each proof once and judges each token once, however many documents share them. The tests count that work. */
+/** Tests that a check opens each proof file once and judges each token once, however many documents share the file or the token. */
 
 import { mock } from 'node:test';
 import test from 'ava';

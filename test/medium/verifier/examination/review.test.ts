@@ -1,4 +1,4 @@
-/** A sign of an edit leaves the date its Yes, but no interface lets the document pass without a person. */
+/** Tests that a document with a sign of an edit keeps the Yes for its date, but that every interface demands a review by a person. */
 
 import test from 'ava';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';

@@ -1,4 +1,4 @@
-/** No document leaves a check by its name or its contents, and no ZIP file fails the documents outside it. */
+/** Tests that no name or contents can exclude a document from a check, and that a bad ZIP file does not fail the documents outside it. */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

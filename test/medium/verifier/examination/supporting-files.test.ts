@@ -1,4 +1,4 @@
-/** A supporting file that does not verify, or that is about something else, hides no answer in any interface. */
+/** Tests that an evidence file that does not verify, or that is about another token, hides no answer in any of the verifier's interfaces. */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

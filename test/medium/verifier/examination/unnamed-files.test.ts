@@ -1,4 +1,4 @@
-/** No file that the reader did not name ends a check, whatever its name, size or kind. */
+/** Tests that a check is never aborted by a file that the user did not name, whatever that file's name, size or kind. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';

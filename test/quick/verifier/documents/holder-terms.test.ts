@@ -1,4 +1,4 @@
-/** The holder of a document meets none of the terms of auditors and operators. */
+/** Tests that the texts for the holder of a document use none of the technical terms of auditors and operators. */
 
 import test from 'ava';
 import { bareVerdict, type Judge } from '#evidence/answer/token-verdict.js';

@@ -1,4 +1,4 @@
-/** What the holder of a document reads: the sentences of a reason, and the guide's table of answers. */
+/** Tests the sentences that explain an answer to the holder of a document, and that the guide's table lists every answer. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The one line of a document: whether it is unchanged and since when, and whether the clock was right. */
+/** Tests the result line that a check gives each document: whether the document is unchanged and since when, and whether the TSA's clock was right. */
 
 import test from 'ava';
 import { packageVersion } from '#platform/program/version.js';

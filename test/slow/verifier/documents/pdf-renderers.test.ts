@@ -1,4 +1,4 @@
-/** The comparison of PDF revisions against foreign programs: MuPDF and Poppler draw the pages, and they and qpdf write the files. */
+/** Checks our comparison of PDF revisions against the pages that MuPDF and Poppler render. MuPDF, Poppler and qpdf also write the test files. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Attaches files to a contract, as a forger would, without any code of the reader or the printer. */
+/** Embeds files in a sample PDF contract, as a forger would. It uses none of the product's code for reading or writing PDFs. */
 
 import { contract } from './pdf-edits.js';
 import {

@@ -1,4 +1,4 @@
-/** The documents that test/support/evidence/stamp-documents.py made with foreign tools, and a check of files in memory. */
+/** Loads the sample documents that test/support/evidence/stamp-documents.py made with third-party tools, and runs a check on files in memory. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A TSA that moves with its key from one TAA to another. The two clusters have their own keys and logs, and the same name. */
+/** A fixture of a TSA that switches from one TAA to another and keeps its key. The two clusters have the same name, but their own keys and logs. */
 
 import { directorySource, evidenceOfMoment } from '#operations/auditor/evidence/source.js';
 import { TokenListFinder } from '#operations/auditor/evidence/lists/token-lists.js';

@@ -1,4 +1,4 @@
-/** Encrypts PDFs with the standard security handler, without any code of the reader. A slow test has MuPDF and Poppler draw the results. */
+/** Encrypts PDFs with the standard security handler, without the product's PDF code. A slow test checks that MuPDF and Poppler can render the results. */
 
 import { createCipheriv, createHash } from 'node:crypto';
 import { pdfBytes, pdfText, type Protection } from './pdf-updates.js';

@@ -1,4 +1,4 @@
-/** Writes PDFs revision by revision, without any code of the reader. Text is Latin-1, so that it can hold any byte. */
+/** Writes PDFs revision by revision, without the product's PDF code. Text is Latin-1, so that it can hold any byte. */
 
 import { createHash } from 'node:crypto';
 import { deflateSync } from 'node:zlib';

@@ -1,4 +1,4 @@
-/** CMS signatures, by default without a time-stamp. They use ML-DSA, which ties a signature to its key without further attributes. */
+/** Builds CMS signatures for tests, by default without a time-stamp. They use ML-DSA, which ties a signature to its key without further attributes. */
 
 import { createHash } from 'node:crypto';
 import { concat } from '#base/bytes.js';

@@ -1,4 +1,7 @@
-/** Made the samples of examples/intake, once. Its keys are random, so it refuses to replace them. It prints the fingerprint and the date. */
+/**
+ * The script that generated the samples in examples/intake, and prints their TAA's fingerprint and their date. The keys are random, so the
+ * script refuses to overwrite existing samples.
+ */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The published folder of a TAA in memory, for the readers that ask for its files by name. */
+/** An in-memory stub of a TAA's published folder, for verifiers that request its files by name. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,4 +1,4 @@
-/** A TSA in a test log that stamps real documents, and hands out each kind of evidence about them. */
+/** A test TSA, registered in a test audit log, that stamps real documents and provides each kind of evidence about those documents. */
 
 import { sha256 } from '#base/crypto.js';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';

@@ -1,4 +1,4 @@
-/** Gathers the details of each stamp of a document, for the terminal and for the report. Whatever happens here, the answers stay as they are. */
+/** Gathers the details of each stamp of a document, for the terminal and for the report. Gathering details never changes an answer. */
 
 import type { TaaName } from '#evidence/answer/token-verdict.js';
 import type { Bilingual, Line } from '#evidence/messages/text.js';

@@ -1,6 +1,6 @@
 /**
- * The table of a printed report in which a good document takes one line. What documents have in common, such as their answer and their
- * TSA, stands once above them.
+ * The compact table of a printed report, in which each good document takes one line. Values that documents share, such as their answer and
+ * their TSA, are printed once above those lines.
  */
 
 import type { Language } from '#base/language.js';

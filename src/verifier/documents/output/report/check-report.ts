@@ -1,4 +1,4 @@
-/** The result of a check as an examiner gets it: on a page, on paper, from `taactl check --report`, or from `taa/verify`. */
+/** Builds the report of a check of documents for an examiner. The verification page, `taactl check --report` and `taa/verify` all use this report. */
 
 import type { Language } from '#base/language.js';
 import { isCovered } from '#evidence/answer/answer.js';

@@ -1,4 +1,7 @@
-/** Elements as data, so that a page and a saved report show the same. A string in them only ever becomes text. */
+/**
+ * Represents HTML elements as data, so that the verification page and a saved report show the same. Strings are always rendered as text,
+ * never as markup.
+ */
 
 import type { Language } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';

@@ -1,3 +1,3 @@
-/** The version in package.json, for `taa/verify`, which opens no file and may be bundled into another program. The test of the report compares the two. */
+/** A copy of the version in package.json, because `taa/verify` opens no file and may be bundled into another program. A test keeps the copy equal. */
 
 export const RELEASE = '0.17.0';

@@ -1,4 +1,4 @@
-/** The files beside a document, which nobody asked about, help to find its stamp and never spoil its check. */
+/** Tests that a check searches the files beside a document for the document's stamp, and that unrelated files there never spoil the result. */
 
 import test from 'ava';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';

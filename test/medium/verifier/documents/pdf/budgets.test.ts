@@ -1,6 +1,6 @@
 /**
- * The budgets that bound the time and the memory of the PDF reader. The limits on nesting, values and cross-reference entries are tried in
- * revisions.test.ts, and the limit on sections in the quick test stamped-files.test.ts.
+ * Tests the limits on the time and the memory that the PDF parser may use. The limits on nesting, values and cross-reference entries are
+ * tried in revisions.test.ts, and the limit on sections in the quick test stamped-files.test.ts.
  */
 
 import { mock } from 'node:test';

@@ -1,4 +1,4 @@
-/** Later revisions of PDFs that are encrypted, with or without a password. */
+/** Tests the comparison of later revisions in encrypted PDFs, with or without a password. */
 
 import test from 'ava';
 import { asClauses } from '#evidence/messages/render.js';

@@ -1,4 +1,4 @@
-/** Later revisions that viewers may read in different ways. The reader must not call any of them unchanged. */
+/** Tests that a later revision of a PDF is never called unchanged if it is malformed, or if viewers may read it in different ways. */
 
 import test from 'ava';
 import { asClauses } from '#evidence/messages/render.js';

@@ -1,4 +1,4 @@
-/** Which stamps of a CAdES signature an archive time-stamp covers. */
+/** Tests which time-stamps of a CAdES signature an archive time-stamp covers. */
 
 import test from 'ava';
 import { concat } from '#base/bytes.js';

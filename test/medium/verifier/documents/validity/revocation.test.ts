@@ -1,4 +1,4 @@
-/** A CA revokes a unit that a TAA audits, and nobody tells the TAA. OpenSSL is the CA. */
+/** Tests the answers for a token when a CA has revoked the certificate of an audited unit, and the TAA does not know. OpenSSL acts as the CA. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The verdict for stamps of TSAs that no TAA audits. OpenSSL is the CA. */
+/** Tests the answers for stamps of TSAs that no TAA audits, which are validated against the user's root certificates. OpenSSL acts as the CA. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Files that the reader of PDFs must not take for sound ones. Each differs from a sound file in one place. */
+/** Tests that the PDF parser does not accept faulty files as sound. Each file differs from a sound PDF in one place. */
 
 import test from 'ava';
 import { asClauses } from '#evidence/messages/render.js';

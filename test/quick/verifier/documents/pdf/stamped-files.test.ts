@@ -1,4 +1,4 @@
-/** Honest PDFs and ZIP files in unusual shapes, from the file to its rows. */
+/** Tests that genuine stamped PDFs and ZIP files with unusual structures get the right result rows from a check. */
 
 import test from 'ava';
 import { askOn, rowsOf, tokenOver, type Files } from '../../../../support/verifier/documents/documents.js';
