@@ -123,7 +123,7 @@ test.serial('budget and delay limit are changed for the cluster and for one devi
   t.regex((await taactl('policy', 'show')).out, /audits by token +at most 6 tokens, maximum delay 600/);
   t.like(await device(), {
     tokenAudit: { maxTokens: 6 },
-    policy: { maxDelayNs: '600000000', leaseNs: '0' },
+    policy: { maxDelayNs: 600_000_000n, leaseNs: 0n },
   });
   const changed = await taactl('client', 'set-policy', 'appliance', '--max-tokens', '4', '--interval', '1h');
   t.is(changed.code, 0, changed.err);

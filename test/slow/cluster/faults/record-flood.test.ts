@@ -7,6 +7,7 @@ import { durNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
+import { jsonOf } from '../../../../cmd/taactl/cli/answers.js';
 
 const policyOf = (interval: bigint, lease: bigint) => ({
   interval: durNs(interval * NS_PER_S),
@@ -48,7 +49,7 @@ test('doctor names only the TSA that fills the ledger, and another TSA keeps its
   const metrics = `http://127.0.0.1:${cluster.ports.get('tokyo')?.metrics}/metrics`;
   await until(
     'the finding',
-    async () => JSON.stringify(await cluster.statusOf('tokyo')).includes('DEVICE_FILLS_LEDGER'),
+    async () => JSON.stringify(jsonOf(await cluster.statusOf('tokyo'))).includes('DEVICE_FILLS_LEDGER'),
     400_000,
   ).catch(async (error: unknown) => {
     t.log((await admin('status')).out, (await admin('audit', 'tail', '-n', '50')).out);

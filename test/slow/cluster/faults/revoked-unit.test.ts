@@ -12,6 +12,7 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { startCaServer } from '../../../support/evidence/ca-server.js';
 import { date, Holder, UNIT } from '../../../support/evidence/openssl-ca.js';
 import { opensslTest as test } from '../../../support/openssl.js';
+import { jsonOf } from '../../../../cmd/taactl/cli/answers.js';
 
 test('a node finds the revocation of a unit by itself, and the command in its finding ends that finding', async (t) => {
   t.timeout(600_000);
@@ -40,7 +41,7 @@ test('a node finds the revocation of a unit by itself, and the command in its fi
     '\nrevocation:\n  privateAddresses: true\n',
   );
   await cluster.startNode('tokyo');
-  const statusText = async (): Promise<string> => JSON.stringify(await cluster.statusOf('tokyo'));
+  const statusText = async (): Promise<string> => JSON.stringify(jsonOf(await cluster.statusOf('tokyo')));
   await until('the finding', async () => (await statusText()).includes('UNIT_REVOKED'), 200_000);
   t.deepEqual(server.requests, ['GET /ca.crl']);
   const metrics = await fetch(`http://127.0.0.1:${cluster.ports.get('tokyo')?.metrics}/metrics`);
