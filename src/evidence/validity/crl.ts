@@ -21,8 +21,8 @@ export interface Crl extends Signed {
   readonly nextUpdate: PosixSeconds | null;
   /** Reads the entries at the first call. Call it only after the signature has been verified. */
   readonly statusOf: (certificate: ForeignCertificate) => Status;
-  /** Whether it claims to revoke the certificate. This keeps no entries in memory, so it needs no signature. */
-  readonly claimsRevoked: (certificate: ForeignCertificate) => boolean;
+  /** The revocation that it claims for the certificate, if any. This keeps no entries in memory, so it needs no signature. */
+  readonly claimsAbout: (certificate: ForeignCertificate) => readonly Revocation[];
 }
 
 /** About a million entries. */
@@ -69,19 +69,29 @@ function parse(der: Uint8Array, id: string): Crl {
     const isComplete = isUnderstood && entries.areUnderstood && covers(scope, certificate);
     return { thisUpdate, nextUpdate, revocation: revocation ?? null, isComplete };
   };
-  const claimsRevoked = rememberingEach(
-    (certificate: ForeignCertificate) =>
-      certificate.issuerName.key === issuerName.key &&
-      unlessMalformed(() => hasEntry(new DerReader(list), certificate.serial)) === true,
+  const claimsAbout = rememberingEach((certificate: ForeignCertificate) =>
+    certificate.issuerName.key === issuerName.key
+      ? (unlessMalformed(() => findEntry(new DerReader(list), certificate.serial)) ?? [])
+      : [],
   );
-  return { ...signed, id, issuerName, thisUpdate, nextUpdate, statusOf, claimsRevoked };
+  return { ...signed, id, issuerName, thisUpdate, nextUpdate, statusOf, claimsAbout };
 }
 
 const readSerial = (entry: DerReader): bigint => paddedInteger(entry.element(Tag.integer).content);
 
-function hasEntry(list: DerReader, serial: bigint): boolean {
-  while (!list.done) if (readSerial(list.into(Tag.sequence)) === serial) return true;
-  return false;
+/** Reads what follows the serial number of an entry. */
+function readEntry(entry: DerReader): { readonly revocation: Revocation; readonly extensions: Extensions } {
+  const revokedAt = readTime(entry);
+  const extensions = new Extensions(entry.intoOptional(Tag.sequence));
+  return { revocation: readRevocation(revokedAt, extensions.value(REASON_CODE), extensions), extensions };
+}
+
+function findEntry(list: DerReader, serial: bigint): readonly Revocation[] {
+  while (!list.done) {
+    const entry = list.into(Tag.sequence);
+    if (readSerial(entry) === serial) return [readEntry(entry).revocation];
+  }
+  return [];
 }
 
 interface Entries {
@@ -96,12 +106,10 @@ function readEntries(list: DerReader): Entries {
     while (!list.done) {
       const entry = list.into(Tag.sequence);
       const serial = readSerial(entry);
-      const revokedAt = readTime(entry);
-      const extensions = new Extensions(entry.intoOptional(Tag.sequence));
+      const { revocation, extensions } = readEntry(entry);
       // From here on, an indirect CRL lists the certificates of other CAs.
       if (extensions.has(CERTIFICATE_ISSUER)) return false;
       areUnderstood &&= extensions.unknownCritical([REASON_CODE, INVALIDITY_DATE]) === null;
-      const revocation = readRevocation(revokedAt, extensions.value(REASON_CODE), extensions);
       if (revocation.reason !== 'removeFromCRL') bySerial.set(serial, revocation);
     }
     return areUnderstood;

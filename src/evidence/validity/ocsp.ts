@@ -9,7 +9,7 @@ import { hashNameOf, partsOf } from '../token/algorithms.js';
 import { paddedInteger, unlessMalformed } from '../token/tst-info.js';
 import { readForeignCertificate, type ForeignCertificate } from './certificate.js';
 import { Extensions, listOf, readSigned, readTime, type Signed } from './signed.js';
-import { asIncomplete, INVALIDITY_DATE, readRevocation, type Status } from './status.js';
+import { asIncomplete, INVALIDITY_DATE, readRevocation, type Revocation, type Status } from './status.js';
 
 export interface OcspResponse extends Signed {
   /** Equal for equal bytes. */
@@ -18,8 +18,8 @@ export interface OcspResponse extends Signed {
   /** They are not signed. */
   readonly certificates: readonly ForeignCertificate[];
   readonly statusesOf: (certificate: ForeignCertificate, issuer: ForeignCertificate) => readonly Status[];
-  /** Whether it claims to revoke the certificate, whoever has signed it. */
-  readonly claimsRevoked: (certificate: ForeignCertificate) => boolean;
+  /** The revocations that it claims for the certificate, whoever has signed it. */
+  readonly claimsAbout: (certificate: ForeignCertificate) => readonly Revocation[];
 }
 
 interface SingleResponse {
@@ -77,8 +77,10 @@ function parse(der: Uint8Array, id: string): OcspResponse {
     certificates: certificates?.filter((one) => one !== null) ?? [],
     statusesOf: (certificate, issuer) =>
       singles.filter((single) => isAbout(single, certificate)).map((single) => statusUnder(issuer, single)),
-    claimsRevoked: (certificate) =>
-      singles.some((single) => single.status.revocation !== null && isAbout(single, certificate)),
+    claimsAbout: (certificate) =>
+      singles
+        .filter((single) => isAbout(single, certificate))
+        .flatMap(({ status }) => status.revocation ?? []),
   };
 }
 

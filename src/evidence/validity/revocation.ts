@@ -28,9 +28,18 @@ export interface Standing {
 export const currentUntil = ({ thisUpdate, nextUpdate }: Status): PosixSeconds =>
   nextUpdate ?? thisUpdate + UNDATED_LIFE_S;
 
-/** Whether any of this data lists the certificate as revoked. Nothing is verified, so anybody may have written that. */
-export const isClaimedRevoked = (certificate: ForeignCertificate, data: ValidationData): boolean =>
-  [...data.crls, ...data.responses].some((item) => item.claimsRevoked(certificate));
+/**
+ * Whether any of this data lists a revocation of the unit that would count against a token of that time. Nothing is verified, so anybody may
+ * have written that.
+ */
+export const isClaimedRevoked = (
+  unit: ForeignCertificate,
+  signedAt: PosixSeconds,
+  data: ValidationData,
+): boolean =>
+  [...data.crls, ...data.responses]
+    .flatMap((item) => item.claimsAbout(unit))
+    .some((revocation) => isCompromise(revocation) || revocation.at <= signedAt);
 
 /**
  * The CAs that have signed this certificate, as far as that can be told without any root. One for each key. Only that key is proven, so a

@@ -150,9 +150,9 @@ export class CertificateJudge {
     // A sender can crowd the reader's CRL out, or leave out the certificate of the CA, under which that CRL would verify.
     if (hasUnreadValidationData) return withUnreadRevocation(clock, { code: 'TOO_MUCH_VALIDATION_DATA' });
     const unverified = registered.filter(
-      (unit) => isClaimedRevoked(unit, validator.data) && !isIssuerKnown(unit, validator, namedData),
+      (unit) => isClaimedRevoked(unit, seconds, validator.data) && !isIssuerKnown(unit, validator, namedData),
     );
-    const named = unverified.find((unit) => isClaimedRevoked(unit, namedData));
+    const named = unverified.find((unit) => isClaimedRevoked(unit, seconds, namedData));
     if (named !== undefined)
       return withUnreadRevocation(clock, { code: 'CA_CERTIFICATE_MISSING', signer: named.subjectName.label });
     // Any other list may be a sender's invention, so it takes no Yes away.

@@ -13,7 +13,7 @@ import { Verifier } from '#verifier/index.js';
 import { MAX_CRL_BYTES } from '#evidence/validity/crl.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
-import { Holder, inPem, type Revoked } from '../../../../support/evidence/openssl-ca.js';
+import { Holder, inPem, RESPONDER, type Revoked } from '../../../../support/evidence/openssl-ca.js';
 import { opensslTest as test } from '../../../../support/openssl.js';
 import { taactl } from '../../../../support/taactl/run.js';
 import { onDate } from '../../../../support/today.js';
@@ -132,6 +132,8 @@ test("a token gets no Yes while the reader's CRL lists its unit, and the certifi
     reasonCodes: ['CHECK_WITH_CA_FILES', 'CA_CERTIFICATE_MISSING'],
   });
   t.like(await answerWith(crl(), ca.certificate), { answer: 'inDoubt' });
+  t.like(await answerWith(crl({ reason: 'superseded' })), { answer: 'yes' });
+  t.like(await answerWith(crl({ reason: 'superseded', at: stampedAt })), { answer: 'notShown' });
   const forged = new Holder('CA').crl({ ...current, revoked: [{ holder: unit, at: stampedAt }] });
   t.like(await answerWith(forged, ca.certificate), { answer: 'yes' });
   // A response carries the certificate of its signer.
@@ -144,6 +146,19 @@ test('a loose CRL that lists the unit, and lacks the certificate of its CA, leav
   t.like(said, { ...YES, warnings: [{ code: 'unverifiedRevocation' }] });
   t.not(said.banner.tone, 'good');
   t.deepEqual((await ask(invoice, { 'ca.crl': ca.crl(current) })).warnings, []);
+});
+
+test('a unit that was retired after the token raises no warning, even without the certificate of its CA', async (t) => {
+  const { ca, unit, invoice, revokedAt, crl, ask } = await makeWorld(t, false);
+  const responder = ca.issue('Responder', { extensions: RESPONDER });
+  const said = await ask(invoice, {
+    'ca.crl': crl({ reason: 'superseded' }),
+    'unit.ocsp': ca.ocsp(unit, { at: revokedAt, reason: 'superseded' }, responder),
+  });
+  t.like(said, YES);
+  t.deepEqual(said.warnings, []);
+  const stolen = ca.ocsp(unit, { at: revokedAt, reason: 'keyCompromise' }, responder);
+  t.like(await ask(invoice, { 'unit.ocsp': stolen }), { warnings: [{ code: 'unverifiedRevocation' }] });
 });
 
 test("a sender's files cannot crowd out the reader's CRL", async (t) => {
