@@ -189,6 +189,8 @@ class Pairing {
   readonly #namesakesOf: (stampName: string) => Namesakes<DocumentFile>;
   readonly #searchWhole: FileSearch;
   readonly #searchParts: FileSearch;
+  /** Those that `byName` has seen. */
+  readonly #stamps = new Map<DocumentFile, Detached>();
   /** The documents that a stamp matches. */
   readonly #matched = new Set<DocumentFile>();
 
@@ -206,6 +208,7 @@ class Pairing {
 
   /** Rule 1. */
   async byName(stamp: Detached): Promise<boolean> {
+    this.#stamps.set(stamp.file, stamp);
     const { files: namesakes, isFullName } = this.#namesakesOf(stamp.file.name);
     const matches: DocumentFile[] = [];
     for (const file of namesakes) if (await this.#isMatch(stamp, file)) matches.push(file);
@@ -219,29 +222,30 @@ class Pairing {
   /** Rules 2 and 3. */
   async byHash(stamp: Detached): Promise<boolean> {
     const { file: stampFile, imprint } = stamp;
-    const { files: namesakes, isFullName } = this.#namesakesAsGiven(stampFile);
+    const { files: beside, isFullName } = this.#namesakesAsGiven(stampFile);
     let matches = imprint === null ? [] : await this.#searchWhole(imprint);
     if (matches.length === 0 && imprint !== null && !isFullName && !stamp.isSignature)
       matches = await this.#searchParts(imprint);
-    const above = this.#namesakesAbove(stampFile);
+    const namesakes = await this.#withoutRenewed(beside, stamp, matches);
+    const above = await this.#withoutRenewed(this.#namesakesAbove(stampFile), stamp, matches);
     if (stamp.time !== null) this.#claim(stamp.time, [...namesakes, ...above], matches);
     const nearest = namedAmong(
       stampFile,
       nearestTo(stampFile, matches.some(isAsked) ? matches.filter(isAsked) : matches),
     );
     const match = nearest.find((file) => !this.#matched.has(file)) ?? nearest[0];
-    if (isFullName) {
-      const remarks: readonly Reason[] | undefined = match && [
-        { code: 'OTHER_FILE_MATCHES', file: match.name },
-      ];
+    const remarks: readonly Reason[] | undefined = match && [
+      { code: 'OTHER_FILE_MATCHES', file: match.name },
+    ];
+    if (isFullName)
       for (const file of namesakes) {
         const claimsDocument = !matches.some(({ name }) => areNumberedNamesakes(name, file.name));
         addTo(this.links, file, { stampFile, remarks, isNamed: true, claimsDocument });
       }
-    }
     if (match !== undefined && !isFullName)
       for (const file of above)
-        if (isAsked(file) && !matches.includes(file)) addTo(this.links, file, { stampFile, isNamed: true });
+        if (isAsked(file) && !matches.includes(file))
+          addTo(this.links, file, { stampFile, remarks, isNamed: true });
     if (match !== undefined && (!isFullName || isAsked(match))) this.#link(stamp, match);
     return isFullName || match !== undefined;
   }
@@ -347,6 +351,19 @@ class Pairing {
     this.#timesOfCopies.set(first, times);
     if (times.length === 0) for (const file of matches) addTo(this.matchingTimes, file, times);
     times.push(time);
+  }
+
+  /** A token may bear a document's name and cover the older token or the signature of that document. That is no sign of an edit. */
+  async #withoutRenewed(
+    namesakes: readonly DocumentFile[],
+    { isSignature }: Detached,
+    [match]: readonly DocumentFile[],
+  ): Promise<readonly DocumentFile[]> {
+    const older = match && this.#stamps.get(match);
+    if (older === undefined || isSignature) return namesakes;
+    const others: DocumentFile[] = [];
+    for (const file of namesakes) if (!(await this.#isMatch(older, file))) others.push(file);
+    return others;
   }
 
   /** For example `a.pdf` for `tokens/a.pdf.tsr`. */

@@ -3,6 +3,8 @@
 import test from 'ava';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import {
+  april,
+  recordOf,
   sample,
   tokenOver,
   trustingJudge,
@@ -140,4 +142,27 @@ test('a check closes every file that it opens, and its progress ends at the numb
   for await (const { answer } of eachRow(files, trustingJudge, { onProgress })) answers.push(answer);
   t.deepEqual(answers, ['yes', 'unreadable', 'unreadable']);
   t.deepEqual([openFiles, progress], [0, '4 of 4']);
+});
+
+for (const [older, renewal] of [
+  ['a.txt.tsr', 'renewals/a.txt.tsr'],
+  ['sent/a.txt.tsr', 'renewals/a.txt.tsr'],
+  ['a.txt.tst', 'a.txt.tsr'],
+] as const)
+  test(`${renewal} over ${older} is a renewal, and no sign of an edit`, async (t) => {
+    const stamps = { [renewal]: tokenOver(token, 20), [older]: token };
+    const files = { 'a.txt': invoice, ...stamps };
+    const { documents } = await recordOf(files);
+    t.like(documents, [{ file: 'a.txt', answer: 'yes', time: april(1), next: 'none' }]);
+    t.is(documents[0]?.rows.length, 2);
+    t.deepEqual((await recordOf(files, { from: april(10) })).documents, []);
+    const edited = await recordOf({ 'a.txt': other, ...stamps });
+    t.is(edited.documents.find(({ file }) => file === 'a.txt')?.answer, 'altered');
+  });
+
+test('the line of an edited document names the copy that matches its token in a subfolder', async (t) => {
+  const { documents } = await recordOf({ 'a.txt': other, 'final/a.txt': invoice, 'tokens/a.txt.tsr': token });
+  const edited = documents.find(({ file }) => file === 'a.txt');
+  t.is(edited?.answer, 'altered');
+  t.true(edited?.reasonCodes.includes('OTHER_FILE_MATCHES'));
 });
