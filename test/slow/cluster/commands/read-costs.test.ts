@@ -18,6 +18,7 @@ import {
   sweptRoutes,
 } from '../../../support/growth/reads.js';
 import { taactl } from '../../../support/taactl/run.js';
+import { outageHandler } from '#console/routes/outage.js';
 
 const AUDITS = 1_000;
 /** For the further steps of binary searches, and for the node's own monitors. A scan would add 27,000 records and 27 MB. */
@@ -47,9 +48,8 @@ const routeRead =
       tls: holder.tls,
       isOfSubscriber,
     });
-    const route = consolePages(undefined)
-      .flatMap(({ routes }) => routes)
-      .find((one) => one.name === name);
+    const all = [outageHandler, ...consolePages(undefined).flatMap(({ routes }) => routes)];
+    const route = all.find((one) => one.name === name);
     try {
       if (route === undefined) return 'there is no such route';
       const asked = JSON.parse(log.expand(JSON.stringify(fields))) as object;
