@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The program beside a TSA. An older Node may be unable to parse ./taa-agent/main.ts, so that file is loaded only after the check. */
+/** The entry point of `taa-agent`. It checks the Node.js version before it loads ./taa-agent/main.ts, which an older Node.js may fail to parse. */
 
 import { exitUnderOldNode } from './shared/old-node.js';
 

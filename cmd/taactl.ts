@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The operator's and auditor's program. An older Node may be unable to parse ./taactl/main.ts, so that file is loaded only after the check. */
+/** The entry point of `taactl`. It checks the Node.js version before it loads ./taactl/main.ts, which an older Node.js may fail to parse. */
 
 import { exitUnderOldNode } from './shared/old-node.js';
 

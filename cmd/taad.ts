@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The daemon. An older Node may be unable to parse ./taad/main.ts, so that file is loaded only after the check. */
+/** The entry point of the daemon `taad`. It checks the Node.js version before it loads ./taad/main.ts, which an older Node.js may fail to parse. */
 
 import { exitUnderOldNode } from './shared/old-node.js';
 

@@ -1,4 +1,4 @@
-/** Generates a shell completion script. It contains all commands and options, so that Tab never waits for the program to start. */
+/** Generates a shell completion script. The script lists all commands and options, so that Tab never waits for the program to start. */
 
 import { shellQuote } from '#base/safe-text.js';
 import { everyCommand, spellings, type CommandDescription } from './help/description.js';

@@ -1,4 +1,4 @@
-/** The console's terminal: it shows an order that a page wants signed, and asks for confirmation. */
+/** The terminal in which the web console runs. It shows each order that a web page proposes, and asks for confirmation before signing. */
 
 import { randomInt } from 'node:crypto';
 import { createInterface } from 'node:readline';

@@ -1,4 +1,4 @@
-/** `--genesis-hash` of the commands that install a genesis. Anybody can make a genesis, so a site or a person takes none without it. */
+/** The option `--genesis-hash` of the commands that install a genesis. Anybody can make a genesis, so none is installed without its fingerprint. */
 
 /**
  * An empty value, as from a shell variable that is not set, counts as none.

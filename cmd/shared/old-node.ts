@@ -1,4 +1,4 @@
-/** Ends a program under a Node that is too old, before the program touches any data. */
+/** Ends a program under a version of Node.js that is too old, before the program touches any data. */
 
 import { explainOldNode } from '#base/node-version/check.js';
 

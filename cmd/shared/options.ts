@@ -1,4 +1,4 @@
-/** The usual kinds of options and arguments, each made of the sentence that --help shows. */
+/** Helpers that declare the common kinds of command-line options and arguments. Each takes the description that --help shows. */
 
 export const requiredString = (describe: string) =>
   ({ type: 'string', demandOption: true, describe }) as const;

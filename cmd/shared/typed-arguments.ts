@@ -1,6 +1,6 @@
 /**
- * Makes a command line mean what the person typed, before any of the programs parses it. Bash leaves the `~` in `--out=~/ca` as it is, and
- * the shells of Windows expand none at all. The key would then land in a new folder named `~`, which invites `rm -r ~`.
+ * Normalises a command line before a program parses it, for example by expanding `~`. Bash leaves the `~` in `--out=~/ca` as it is, and the
+ * shells of Windows never expand `~`. A CA's key would then land in a new folder named `~`, which invites `rm -r ~`.
  */
 
 import { homedir } from 'node:os';

@@ -1,4 +1,4 @@
-/** `taa-agent close`: closes every output in place of an agent that has ended. */
+/** `taa-agent close`: after the agent has ended, sets all of the agent's configured outputs to "closed", which tells the TSA not to issue. */
 
 import { closeAfterEnd } from '#agent/closing.js';
 import { log } from './log.js';

@@ -1,6 +1,6 @@
 /**
- * The commands of `taa-agent`. Each loads only what it needs, because `close` has a second to do its work. A command line is checked before
- * anything is done, so that tests can check the commands that remedies name.
+ * The commands of `taa-agent`. Each loads only the modules that it needs, because `close` must finish within a second. Parsing is separate
+ * from running, so that tests can validate the commands that error messages recommend.
  */
 
 import { parseArgs } from 'node:util';

@@ -1,4 +1,4 @@
-/** The agent's log: one JSON object a line on standard output, in the form that `taad` has. */
+/** The agent's log output: one JSON object per line on standard output, in the same format as that of `taad`. */
 
 import type { Log } from '#agent/log.js';
 import { formatLogLine, isJournaldStream } from '#platform/program/logger.js';

@@ -1,4 +1,4 @@
-/** The program beside a TSA (docs/guides/tsa/agent.md). */
+/** The main module of `taa-agent`, the program that runs beside a TSA (docs/guides/tsa/agent.md). */
 
 import { exitProcess, isReading } from '#platform/program/exit.js';
 import { operatorMessage, stackOf } from '#platform/program/failure.js';

@@ -1,4 +1,4 @@
-/** `taa-agent run`: the process of the agent, with its signals and its end. */
+/** `taa-agent run`: runs the agent as a process, and handles signals and shutdown. */
 
 import { startAgent } from '#agent/agent.js';
 import { checkConfigFile, checkHostFiles } from '#agent/check.js';

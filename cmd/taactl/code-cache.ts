@@ -1,6 +1,7 @@
 /**
- * Runs the joined taactl (scripts/join-programs.js) with V8's code cache of the last run, because compiling is half of a short command.
- * Node's own compile cache is captured before a module runs, when hardly any function is compiled; this one after the command.
+ * Runs the bundled taactl (scripts/join-programs.js) with V8's code cache from the last run, because compiling takes half of a short command's
+ * time. The cache is saved after the command. Node's built-in compile cache is saved before a module runs, when hardly any function is
+ * compiled.
  */
 
 import {

@@ -1,6 +1,6 @@
 /**
- * The commands of taactl by their first word: `taactl WORD` is declared in commands/WORD/index.ts. Loading all of them takes longer than
- * most of them run.
+ * Loads the commands of taactl on demand, by their first word: `taactl WORD` is declared in commands/WORD/index.ts. Loading every command
+ * would take longer than most commands take to run.
  */
 
 import type { Command } from './cli/options.js';

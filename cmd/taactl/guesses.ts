@@ -1,4 +1,4 @@
-/** Answers a command line that names no command, or lacks an argument, with what the person probably wants to type. */
+/** Suggests what the user probably meant when a command line names no known command or lacks an argument. */
 
 import {
   commandNamed,

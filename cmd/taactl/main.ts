@@ -1,4 +1,4 @@
-/** The operator's and auditor's program: `taactl --help`. */
+/** The main module of `taactl`, the command-line program for operators and auditors. */
 
 import { join } from 'node:path';
 import { packageVersion } from '#platform/program/version.js';

@@ -1,6 +1,6 @@
 /**
- * The command tree of taactl. A command gets all that it needs from its process as a `ProcessContext` and returns an exit code, so that
- * tests can run commands in their own process.
+ * The command tree of taactl. A command accesses the process only through a `ProcessContext` and returns an exit code, so that tests can run
+ * commands inside the test process.
  */
 
 import yargs from 'yargs';

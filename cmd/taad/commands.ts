@@ -1,4 +1,4 @@
-/** The commands of `taad`. A command line is checked before anything is done, so that tests can check the commands that remedies name. */
+/** The commands of `taad`. Parsing is separate from running, so that tests can validate the commands that error messages recommend. */
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

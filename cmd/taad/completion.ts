@@ -1,4 +1,4 @@
-/** `taad completion`. */
+/** `taad completion`: prints the shell completion script. */
 
 import { completionScript, shells } from '../shared/completion.js';
 import { taad } from './help.js';

@@ -1,4 +1,4 @@
-/** `taad lab`, or `npm start` in a checkout: the laboratory. */
+/** `taad lab`, or `npm start` in a checkout: starts the laboratory, a demo cluster on one machine. */
 
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Parses the command line of `taad` with Node's own parser: loading that of `taactl` would take a tenth of a node's start-up time. */
+/** Parses the command line of `taad` with the parser built into Node.js. Loading yargs would take a tenth of a node's start-up time. */
 
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 

@@ -1,4 +1,4 @@
-/** The ways in which people ask any of the programs for help. */
+/** Recognises the command lines that ask `taactl`, `taad` or `taa-agent` for help. */
 
 /** Rewrites `-h` and `help WORD…` to `--help`, which is all that the parsers know. */
 export function withHelpFlag(args: readonly string[]): readonly string[] {

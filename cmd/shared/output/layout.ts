@@ -1,4 +1,4 @@
-/** How wide the output for people may be, and what a terminal shows that a pipe does not. */
+/** Decides the width of human-readable output, and whether to lay the output out for a terminal or for a pipe. */
 
 import type { OutputFormat, Sink } from './output.js';
 import { fitLines } from './prose.js';

@@ -1,4 +1,4 @@
-/** Wraps sentences between their words, and keeps the commands in them fit to be pasted. */
+/** Wraps text at word boundaries, and keeps any command in the text fit to be pasted into a shell. */
 
 import { widthOf } from './text-width.js';
 

@@ -1,4 +1,4 @@
-/** What the programs do when standard output fails: a result is written whole or the command fails, and a lost log ends nothing. */
+/** Handles write errors on standard output. A command fails if its result is not written whole, but a daemon that cannot write its log keeps running. */
 
 import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';

@@ -1,4 +1,4 @@
-/** Converts a decoded answer of a node, or any other plain value, to JSON: bytes as hex, and 64-bit integers as decimal strings. */
+/** Converts a node's decoded RPC response, or any other plain value, to JSON: bytes as hex, and 64-bit integers as decimal strings. */
 
 import type { Json } from '../../shared/output/output.js';
 

@@ -1,6 +1,7 @@
 /**
- * The names of TSAs and nodes that commands have seen, which the shell completes without connecting. The shell cannot tell which cluster a
- * command line means, so the file holds the names of the cluster that was used last: a line `cluster ID`, and then lines `KIND NAME`.
+ * Caches the names of TSAs and nodes that commands have seen, so that shell completion needs no connection. The shell cannot tell which
+ * cluster a command line means, so the cache file holds the names of the cluster that was used last: a line `cluster ID`, and then lines `KIND
+ * NAME`.
  */
 
 import { readFileSync } from 'node:fs';

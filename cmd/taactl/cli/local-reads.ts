@@ -1,4 +1,4 @@
-/** The commands that must not wait for a quorum: those that restrict in an emergency, and those that examine or recover a broken cluster. */
+/** Lists the commands that must not wait for a quorum: emergency restrictions such as a stop, and commands that examine or recover a broken cluster. */
 
 const commands = [
   'client stop',

@@ -1,4 +1,4 @@
-/** The flags by which the reader names the TAA. The genesis in an archive, a backup or a copied data directory counts only with its fingerprint. */
+/** The flags that say which TAA the user trusts. A genesis found in an archive, backup or copied data directory is trusted only with its fingerprint. */
 
 import { join } from 'node:path';
 import type { Language } from '#base/language.js';

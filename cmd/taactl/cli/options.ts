@@ -1,4 +1,4 @@
-/** Commands, groups of commands, and the options that orders have in common. */
+/** Helpers that declare commands and groups of commands, and the options that all orders share. */
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import type { GlobalFlags, Session } from './settings.js';

@@ -1,6 +1,6 @@
 /**
- * Guards a flag that names a file to write. A forgotten word, as in `--report invoice.html other.txt`, must not replace a document, so a
- * command replaces only what an earlier run could have written.
+ * Checks a flag that names an output file. A forgotten word, as in `--report invoice.html other.txt`, must not overwrite a document, so a
+ * command replaces only a file that an earlier run could have written.
  */
 
 import { statSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Shows on standard error how far a task has come that reads the whole log. */
+/** Shows on standard error the progress of a task that reads the whole log. */
 
 import { messageOf } from '#base/thrown.js';
 import { safeText } from '#base/safe-text.js';

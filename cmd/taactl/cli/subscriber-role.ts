@@ -1,4 +1,4 @@
-/** The commands that a subscriber's people may use. The nodes would refuse the others too, but only halfway through and less clearly. */
+/** Lists the commands that a subscriber's staff may use. The nodes would refuse any other command too, but only halfway through and less clearly. */
 
 import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
 

@@ -1,4 +1,4 @@
-/** Reads a text that `taactl` will sign, such as a notice or a list. The encoding of a file that is not Unicode comes from a person. */
+/** Reads a text file that `taactl` will sign, such as a notice or a list. If the file is not Unicode, the user must name or confirm its encoding. */
 
 import { safeText } from '#base/safe-text.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';

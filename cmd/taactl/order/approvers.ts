@@ -1,4 +1,4 @@
-/** Fetches the cluster's people and approval rules, and warns before an order is given about who is needed and what stays open. */
+/** Fetches the cluster's people and approval rules. Before an order is given, warns about the approvers that it needs and the steps that remain. */
 
 import { isUnconfirmed } from '#state-machine/approval/approvals.js';
 import type { Approvals } from '#state-machine/model.js';

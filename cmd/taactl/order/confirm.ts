@@ -1,4 +1,4 @@
-/** Questions before an order is signed. A person at a terminal is asked, and a script or a dry run goes on. */
+/** Asks for confirmation before an order is signed. Only a person at a terminal is asked; a script or a dry run continues. */
 
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { isNamedExactly, lookUpDevice } from '#operations/cluster-client/device-lookup.js';

@@ -1,4 +1,4 @@
-/** Finds the nodes that have not applied a committed order yet, and so still act as before it. */
+/** Finds the nodes that have not yet applied a committed order, and so still act on the earlier state. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '#operations/cluster-client/connection.js';

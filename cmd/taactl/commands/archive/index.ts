@@ -1,4 +1,4 @@
-/** `taactl archive …`: the log as plain files that need no software of ours, and the evidence records that keep them valid. */
+/** `taactl archive …`: exports the log as plain files that can be read without this software, and renews and verifies their evidence records. */
 
 import { group } from '../../cli/options.js';
 import { exportCommand } from './export.js';

@@ -1,4 +1,4 @@
-/** Describes how the measuring clock was confirmed, for a reader who has only the certificate. */
+/** Describes how the auditing node's own clock was checked against other clocks, for a reader who has only the time-audit certificate. */
 
 import { bilingual, type Bilingual, type Line } from '#evidence/messages/text.js';
 import { outageLine } from '#evidence/messages/certificate.js';

@@ -1,6 +1,6 @@
 /**
- * Reads the files that `taactl cert` takes: certificates, receipts, brackets and doubts files. The error for a wrong kind names the right
- * one.
+ * Reads the files that `taactl cert` takes: certificates, receipts, brackets and doubts files. If a file is of the wrong kind, the error names
+ * the right kind.
  */
 
 import { existsSync, statSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What `taactl cert get` says about the files that it writes or cannot write, in English and Japanese. Scripts read the English names. */
+/** The English and Japanese messages of `taactl cert get` about the files that it writes or cannot write. Scripts read the English field names. */
 
 import { bilingual, type Line } from '#evidence/messages/text.js';
 import { detail } from './moment-text.js';

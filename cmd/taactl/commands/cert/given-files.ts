@@ -1,4 +1,4 @@
-/** Collects the files of `taactl cert verify`: the arguments, those that flags name, and those that `cert get` wrote beside them. */
+/** Collects the input files of `taactl cert verify`: those named by arguments or flags, and those that `cert get` wrote beside the named files. */
 
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';

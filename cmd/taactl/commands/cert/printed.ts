@@ -1,4 +1,4 @@
-/** `taactl cert verify FILE.pdf`: finds the printed certificate among the arguments, takes out its attachments, and words the answer. */
+/** `taactl cert verify FILE.pdf`: finds the PDF certificate among the arguments, extracts its attachments, and formats the answer. */
 
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
 import { bilingual, type Bilingual, type Line, joinClauses } from '#evidence/messages/text.js';

@@ -1,4 +1,4 @@
-/** Decides which genesis `taactl cert verify` trusts: the reader's own file, or the one in a printed certificate if its fingerprint is given. */
+/** Decides which genesis `taactl cert verify` trusts: the user's own file, or the genesis attached to a PDF if the user gives its fingerprint. */
 
 import { nodeVerifier } from '#base/crypto.js';
 import type { Language } from '#base/language.js';

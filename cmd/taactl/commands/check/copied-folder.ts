@@ -1,4 +1,4 @@
-/** A copy of a TAA's published folder on a disk, which `--evidence` takes in place of the evidence files in it. */
+/** Reads a local copy of a TAA's published folder, so that `--evidence` can name the folder instead of each evidence file. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';

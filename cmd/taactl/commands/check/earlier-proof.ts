@@ -1,4 +1,4 @@
-/** Keeps a proof file that `--save-proof` is about to replace, if the new proof no longer shows what the earlier one showed. */
+/** Keeps a proof file that `--save-proof` is about to replace, if the new proof file proves less than the old file. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Finds the geneses of the TAAs that the reader of `taactl check` has named, by files or by fingerprints. */
+/** Finds the genesis of each TAA that the user of `taactl check` has named, by file or by fingerprint. */
 
 import { nodeVerifier } from '#base/crypto.js';
 import { verifyNamedGenesis, type NamedGenesis } from '#evidence/fingerprint.js';

@@ -1,4 +1,4 @@
-/** The evidence of `taactl check` from the addresses that `--evidence` names. This file is loaded only if there is such an address. */
+/** Fetches evidence for `taactl check` from the web addresses that `--evidence` names. This module is loaded only if an address is given. */
 
 import { join } from 'node:path';
 import { hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** The files of `--report` and `--csv-file`. Stamped documents are HTML and CSV files too, so only an earlier result is replaced. */
+/** Writes the files of `--report` and `--csv-file`. A time-stamped document can be HTML or CSV too, so only an earlier result is overwritten. */
 
 import { bytesOf } from '#base/bytes.js';
 import type { Language } from '#base/language.js';

@@ -1,4 +1,4 @@
-/** The documents of a check, for people. No layout drops a cell, because each may hold an answer. */
+/** Formats the result of `taactl check` for each document as text. No layout drops a table cell, because any cell may hold an answer. */
 
 import type { Language } from '#base/language.js';
 import { shownAnswer } from '#evidence/answer/answer.js';

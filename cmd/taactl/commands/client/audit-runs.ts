@@ -1,4 +1,4 @@
-/** Folds the audits of `taactl client history` into runs, so that a day of audits fits on a screen. */
+/** Collapses consecutive similar audits in `taactl client history` into one row, so that a day of audits fits on a screen. */
 
 import { MAX_INTERVALS_APART } from '#evidence/moment/audits.js';
 import { instantOf, type AuditRow } from '#reporting/history/audit-row.js';

@@ -1,4 +1,4 @@
-/** `taactl client enrol`: certifies and registers a TSA from its request, and writes the one file with which it joins. */
+/** `taactl client enrol`: certifies and registers a TSA from the TSA's request, and writes the enrolment file with which the TSA joins. */
 
 import { readFileSync } from 'node:fs';
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** The sentences with which `taactl client show`, `stop` and `release` open on a terminal. */
+/** The summary sentences that `taactl client show`, `stop` and `release` print first on a terminal. */
 
 import { deviceMessages, gapMessages, shownState } from '#console/view/devices.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';

@@ -1,4 +1,4 @@
-/** `taactl client retire`. */
+/** `taactl client retire`: ends the service for a TSA. */
 
 import { fingerprintOf } from '#operations/cluster-client/answers.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';

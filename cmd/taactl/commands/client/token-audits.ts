@@ -1,4 +1,4 @@
-/** `taactl client register --url` and `set-url`: TSAs that run nothing of ours, and are audited by the tokens that they issue. */
+/** `taactl client register --url` and `set-url`: set up audits by token, for TSAs that run neither the agent nor the SDK. */
 
 import type { AuditPolicy } from '#state-machine/model.js';
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** `taactl client quota` and `publish-lists`: how many tokens a TSA may record, and who may see their lists. */
+/** `taactl client quota` and `publish-lists`: set how many tokens a TSA may record, and who may see the TSA's token lists. */
 
 import { MAX_TOKEN_QUOTA } from '#state-machine/audits/token-log.js';
 import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';

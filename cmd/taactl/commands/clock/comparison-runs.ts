@@ -1,4 +1,4 @@
-/** Folds the comparisons of `taactl clock history` into runs, so that a day's events are not lost among them. */
+/** Collapses consecutive routine comparisons in `taactl clock history` into one row, so that a day's clock events stay visible. */
 
 import type { TaiNs } from '#base/time/types.js';
 import type { ClockHistoryFact, ComparisonFact } from '#operations/auditor/clock-charts/history.js';

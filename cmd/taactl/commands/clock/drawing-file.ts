@@ -1,4 +1,4 @@
-/** Writes the file of `--svg`. */
+/** Writes a plot of the clocks to the SVG file that `--svg` names. */
 
 import { bytesOf, latin1Of } from '#base/bytes.js';
 import { replaceFile } from '../../../shared/output/output.js';

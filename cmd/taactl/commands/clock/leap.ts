@@ -1,4 +1,4 @@
-/** `taactl clock leap`: what is known of the next possible leap second; approving a list, entering an announcement. */
+/** `taactl clock leap`: shows what is known of the next possible leap second, approves a leap-second list, or enters an announcement. */
 
 import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 import { fileKinds, readNamedFile } from '#platform/files/named-file.js';

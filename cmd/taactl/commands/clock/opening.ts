@@ -1,4 +1,4 @@
-/** The sentence with which `taactl clock status` opens on a terminal. */
+/** The summary sentence that `taactl clock status` prints first on a terminal. */
 
 import { max } from '#base/time/arithmetic.js';
 import { formatMs } from '#base/time/duration-text.js';

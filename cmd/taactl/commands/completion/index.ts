@@ -1,4 +1,4 @@
-/** `taactl completion`. */
+/** `taactl completion`: prints the shell completion script. */
 
 import { completionScript, shells } from '../../../shared/completion.js';
 import { describeProgram } from '../../description.js';

@@ -1,4 +1,4 @@
-/** The words around the compliance table on a terminal. */
+/** The labels and messages that `taactl compliance` prints around its table of accreditation criteria. */
 
 import type { Language } from '#base/language.js';
 

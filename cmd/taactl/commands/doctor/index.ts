@@ -1,4 +1,4 @@
-/** `taactl doctor`: all checks of the nodes in one place, and a file for somebody who helps from afar. */
+/** `taactl doctor`: runs all health checks of the nodes, and can write a diagnostic file for remote support. */
 
 import { supportBundle } from '#operations/operator/doctor/bundle.js';
 import { dismissFindings } from '#operations/operator/doctor/dismiss.js';

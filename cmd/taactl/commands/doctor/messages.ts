@@ -1,4 +1,4 @@
-/** The words of `taactl doctor` around its findings. The findings and the verdicts are worded in src/reporting/diagnosis. */
+/** The labels and messages that `taactl doctor` prints around its findings. The texts of findings and verdicts are in src/reporting/diagnosis. */
 
 import { bilingual } from '#console/view/language.js';
 import type { Area } from '#reporting/diagnosis/declaration.js';

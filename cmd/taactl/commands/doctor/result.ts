@@ -1,4 +1,4 @@
-/** What `taactl doctor` tells a program: its JSON and its exit code. */
+/** The machine-readable result of `taactl doctor`: the JSON and the exit code. */
 
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import { stateOf, type DoctorFinding } from '#operations/operator/doctor/finding.js';

@@ -1,4 +1,4 @@
-/** `taactl doubt confirm --device` and `taactl doubt withdraw --device`: one summary, one question, and then an order for each proposal. */
+/** `taactl doubt confirm --device` and `withdraw --device`: shows a device's proposed doubts, asks once, and gives one order for each doubt. */
 
 import { createInterface } from 'node:readline';
 import { approvedLeapTable } from '#operations/cluster-client/log/approved-leap-table.js';

@@ -1,4 +1,4 @@
-/** `taactl doubt`: what puts certificates and moments in doubt, and the orders that add, confirm, correct, withdraw or enter it. */
+/** `taactl doubt`: shows the doubts about certificates and moments, and gives the orders that add, confirm, correct, withdraw or enter a doubt. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { approvedLeapTable } from '#operations/cluster-client/log/approved-leap-table.js';

@@ -1,4 +1,4 @@
-/** `taactl expiry`: everything that ends or fills up, and the cluster's two steps of the yearly renewal. */
+/** `taactl expiry`: lists everything that will expire or reach a cap, and runs the cluster's two steps of the yearly certificate renewal. */
 
 import { shellQuote } from '#base/safe-text.js';
 import { urgencies, urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';

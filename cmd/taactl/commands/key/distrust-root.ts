@@ -1,4 +1,4 @@
-/** `taactl key distrust-root`: ends the trust in a root of the genesis whose key somebody else may have. */
+/** `taactl key distrust-root`: stops trusting a root certificate of the genesis, because the root's private key may be compromised. */
 
 import { usageError } from '#operations/cluster-client/errors.js';
 import { flag, requiredString } from '../../../shared/options.js';

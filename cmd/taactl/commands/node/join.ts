@@ -1,4 +1,4 @@
-/** `taactl node request`, `enrol` and `request-issuing`: what a node does at its own site. None of them connects to the cluster. */
+/** `taactl node request`, `enrol` and `request-issuing`: the steps of enrolment that run at a node's own site. None connects to the cluster. */
 
 import { usageError } from '#operations/cluster-client/errors.js';
 import { addressText, parseHostPort, type HostPort } from '#platform/wire/host-port.js';

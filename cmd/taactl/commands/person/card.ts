@@ -1,4 +1,4 @@
-/** People who sign with a card and connect with a key file: `person rotate --new-signing-key`, and `person set-tls-key`. */
+/** `taactl person rotate --new-signing-key` and `set-tls-key`, for people who sign orders with a smart card but use a key file for TLS. */
 
 import type { TlsKeyRequest } from '#operations/operator/keys/cards.js';
 import { requiredString } from '../../../shared/options.js';

@@ -1,4 +1,4 @@
-/** The YAML file that holds a policy or a change of it. */
+/** Handles the YAML file that holds a whole policy or changes to the policy. */
 
 import { encode, type CborInput, type CborObject } from '#base/cbor.js';
 import { decodeMap, parse } from '#base/cbor-reader.js';

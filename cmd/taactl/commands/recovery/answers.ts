@@ -1,4 +1,4 @@
-/** Formats a recovery, the boundary between two incarnations of the cluster, as JSON and as text. */
+/** Formats the description of a recovery, the point at which a cluster continued after losing its majority, as JSON and as text. */
 
 import type { RecoveredBoundary } from '#evidence/members/membership-chain.js';
 

@@ -1,4 +1,4 @@
-/** `taactl recovery review`, `reenter` and `release`: bring a recovered cluster, which holds every device, back into service. */
+/** `taactl recovery review`, `reenter` and `release`: bring a cluster back into service after a recovery has put every device on hold. */
 
 import { selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { command, publicReason, withDryRun } from '../../cli/options.js';

@@ -1,4 +1,4 @@
-/** The interactive dialogue that leads from the findings to the release of the devices. If the input ends early, nothing is released. */
+/** The interactive dialogue that leads from the review of a recovery to the release of the held devices. If the input ends early, nothing is released. */
 
 import { createInterface } from 'node:readline';
 import type { Order } from '#state-machine/orders/index.js';

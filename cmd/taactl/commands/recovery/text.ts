@@ -1,4 +1,4 @@
-/** Formats the findings about a recovery as text and as JSON. */
+/** Formats the result of reviewing a recovery, such as lost reports and affected devices, as text and as JSON. */
 
 import { shellQuote } from '#base/safe-text.js';
 import { hasFeature } from '#evidence/features.js';

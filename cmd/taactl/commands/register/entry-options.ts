@@ -1,4 +1,4 @@
-/** The command-line options of an entry, and their conversion to the days, documents and texts of an order. */
+/** The command-line options of a register entry, and their conversion to the days, documents and texts of an order. */
 
 import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
 import type { DocumentMaker } from '#operations/cluster-client/documents.js';

@@ -1,4 +1,4 @@
-/** An incident that the cluster opened has no title. As in the console, its cause and its TSA stand in. */
+/** Makes a title for an incident that the cluster opened automatically. As in the console, the title names the incident's cause and TSA. */
 
 import type { Connection } from '#operations/cluster-client/connection.js';
 import type { EntryWithTexts } from '#operations/operator/register/entries.js';

@@ -1,4 +1,4 @@
-/** The words of `taactl status`, apart from the verdict and the findings, which it shares with `taactl doctor`. */
+/** The labels and messages of `taactl status`, except for the verdict and the findings, whose texts are shared with `taactl doctor`. */
 
 import { bilingual } from '#console/view/language.js';
 import { clockStateNames } from '#reporting/diagnosis/clock-states.js';
