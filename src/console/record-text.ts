@@ -1,4 +1,4 @@
-/** A record of the log as the sentences of the Log page need it, and those sentences as plain text for `taactl audit tail`. */
+/** Converts a log record to the form that the Log page describes in sentences, and renders those sentences as plain text for `taactl audit tail`. */
 
 import { viewRecord, type RecordJson } from '#operations/auditor/record-view.js';
 import { NO_STANDING_TIMES } from '#operations/operator/standing-times.js';

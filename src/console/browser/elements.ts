@@ -1,4 +1,4 @@
-/** The elements of index.html that are drawn into. */
+/** The elements of index.html into which the console renders its views. */
 
 const at = (selector: string) => document.querySelector(selector) as HTMLElement;
 

@@ -1,4 +1,4 @@
-/** Keeps the banner of an outage above whichever page is open. The banner outlasts a change of the page, so it leads while that page loads. */
+/** Shows the outage banner above whichever page is open. The banner persists across navigation, so it is visible while the next page loads. */
 
 import { failureOf } from '../view/api.js';
 import type { Language } from '../view/language.js';

@@ -1,3 +1,3 @@
-/** scripts/build.js copies the package's module to this name, because a browser cannot look for packages. */
+/** Types for uPlot. scripts/build.js copies the uPlot module to this path, because a browser cannot resolve package names. */
 import uPlot from 'uplot';
 export default uPlot;

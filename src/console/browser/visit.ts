@@ -1,4 +1,4 @@
-/** The browser's implementation of the Visit interface. */
+/** The browser's implementation of `Visit` (../view/visit.ts), the interface through which a page uses the rest of the console. */
 
 import { failureOf, type EncodedFile, type Session } from '../view/api.js';
 import { address, h, type Child } from '../view/html.js';

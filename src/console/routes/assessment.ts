@@ -1,4 +1,4 @@
-/** Makes the overview from the diagnosis of `taactl doctor`, the states of the TSAs, and what the log holds open. */
+/** Builds the Overview page's assessment from the diagnosis of `taactl doctor`, the states of the TSAs, and the unresolved problems in the log. */
 
 import type { Device } from '#operations/cluster-client/device-summary.js';
 import {

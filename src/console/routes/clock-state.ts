@@ -1,4 +1,4 @@
-/** A node's clock and its limits, for the pages. */
+/** Converts the state of a node's clock, and the policy's limits for the clock, to the form that the pages show. */
 
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { present } from '#platform/wire/fields.js';

@@ -1,4 +1,4 @@
-/** The evidence of a moment or of a token, fetched and judged like `taactl cert get`. */
+/** Fetches and verifies the evidence for a moment or a token, in the same way as `taactl cert get`. */
 
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
 import {

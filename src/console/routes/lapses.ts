@@ -1,4 +1,4 @@
-/** Finds the times at which a TSA had no lease. A TSA that is cut off asks for no audit, so no row of its history would show them. */
+/** Finds the periods in which a TSA had no lease. A disconnected TSA requests no audits, so its audit history alone would not show these periods. */
 
 import type { Span } from '#reporting/reports/core/format.js';
 import { addSpan, endSpansAt, subtractSpans } from '#reporting/reports/core/spans.js';

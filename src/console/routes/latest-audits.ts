@@ -1,4 +1,4 @@
-/** Finds a TSA's last certificate, and since when the TSA fails. Neither depends on the period that the page shows. */
+/** Finds a TSA's last certificate, and the time since which its audits have failed. Neither depends on the period that the page shows. */
 
 import { readCertificateRecord, readMeasurementRecord } from '#evidence/log/audit-records.js';
 import type { Connection } from '#operations/cluster-client/connection.js';

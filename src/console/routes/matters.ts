@@ -1,4 +1,4 @@
-/** Reads what concerns a subscriber, and the doubts and open incidents of the cluster, for the pages. */
+/** Reads the restrictions, key compromises, doubts and open incidents that the pages list for a subscriber or for the whole cluster. */
 
 import { viewRecord, type RecordView } from '#operations/auditor/record-view.js';
 import { NO_STANDING_TIMES, type StandingTimes } from '#operations/operator/standing-times.js';

@@ -1,4 +1,4 @@
-/** Finds out whether the service is down. The console asks this beside every page, for every role. */
+/** Finds out whether the service is down. The browser polls this route on every page, whatever the user's role. */
 
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { listClients } from '#operations/cluster-client/devices.js';

@@ -1,4 +1,4 @@
-/** A node's clock as several pages show it. */
+/** The views of a node's clock state that several pages share. */
 
 import {
   clockStateNames,

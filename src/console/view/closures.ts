@@ -1,4 +1,4 @@
-/** Why a TSA says that it is closed, and who must act. The console and `taactl` show these sentences to staff and to subscribers. */
+/** Explains each cause for which a TSA reports that it has stopped issuing, and who must act. The console and `taactl` show these sentences. */
 
 import { code } from './components.js';
 import type { Child } from './html.js';

@@ -1,4 +1,4 @@
-/** A TSA as several pages, and `taactl client list`, show it. */
+/** The views of a TSA's state that several pages and `taactl client list` share. */
 
 import { evidenceGapTexts, type EvidenceGap } from '../../state-machine/audits/conditions.js';
 import type { Device, LiveCondition } from '../../operations/cluster-client/device-summary.js';

@@ -1,4 +1,4 @@
-/** Times, lengths and numbers as the pages show them. */
+/** Formats times, durations and numbers for the pages. */
 
 import { h, type Tag } from './html.js';
 import type { Language } from './language.js';

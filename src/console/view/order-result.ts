@@ -1,4 +1,4 @@
-/** What the dialog of an order says once the order is signed. */
+/** The messages that the order dialog shows after the order has been signed. */
 
 import type { OrderResult } from './api.js';
 import { banner, link, note } from './components.js';

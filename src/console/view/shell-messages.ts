@@ -1,4 +1,4 @@
-/** The messages of the shell that surrounds every page. */
+/** The messages of the shell, the frame that surrounds every page of the console. */
 
 import { bilingual } from './language.js';
 

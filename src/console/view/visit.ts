@@ -1,4 +1,4 @@
-/** The services that the shell offers a page. A visit ends when the URL or the language changes, which aborts its requests. */
+/** `Visit`, the services that the console offers to the open page. A visit ends when the URL or the language changes, which aborts the page's requests. */
 
 import type { EncodedFile, FlatJson, OrderResult, Route, Session } from './api.js';
 import type { Child, Params } from './html.js';

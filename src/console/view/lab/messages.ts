@@ -1,4 +1,4 @@
-/** The fixed messages of the laboratory page. The effects of controls are narrated by src/lab/watching/narration.ts. */
+/** The fixed messages of the laboratory page. The texts that describe the effects of injected faults are in src/lab/watching/narration.ts. */
 
 import { bilingual, type Bilingual } from '../language.js';
 

@@ -1,4 +1,4 @@
-/** scripts/bundle.js makes this module of src/console/record-proof.ts. */
+/** Types for the browser module that scripts/bundle.js builds from src/console/record-proof.ts. */
 
 import type { Proof, ProofVerdict } from './api.js';
 

@@ -1,4 +1,4 @@
-/** The members on a ring, and a line between each two. */
+/** Draws the cluster's members on a ring, with a line for the link between each pair of members. */
 
 import { h, type Tag } from '../html.js';
 import type { Language } from '../language.js';

@@ -1,4 +1,4 @@
-/** What a person has to do for the accreditation: orders to approve, entries that are due, criteria that are not met. */
+/** The Register and compliance page: orders to approve, register entries that are due, and accreditation criteria that are not met. */
 
 import { messageOf } from '../../../base/thrown.js';
 import { time } from '../format.js';

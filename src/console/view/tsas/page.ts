@@ -1,4 +1,4 @@
-/** TSAs: all of them, one of them, or the evidence of one moment or token. */
+/** The TSAs page, which shows the list of TSAs, a single TSA, or the evidence for one moment or token. */
 
 import type { Visit } from '../visit.js';
 import { openDevice } from './device.js';
