@@ -1,4 +1,4 @@
-/** The browser's client for the console's API. It runs in Node here, with stand-ins for the two globals that it uses. */
+/** Tests the browser's client for the console's API. The client runs in Node.js here, with stubs for the two browser globals that it uses. */
 
 import test from 'ava';
 import { session } from '#console/view/api.js';

@@ -1,4 +1,4 @@
-/** What staff and a subscriber see, on the console and in taactl, of a real log with stolen keys, incidents and a jump of the clocks. */
+/** Tests how the console and taactl show stolen keys, incidents and a clock jump to staff and to a subscriber. The log is real. */
 
 import test, { type ExecutionContext } from 'ava';
 import { writeFileSync } from 'node:fs';

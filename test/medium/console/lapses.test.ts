@@ -1,4 +1,4 @@
-/** A TSA's page, after the TSA was cut off for a while. The lease is three minutes. */
+/** Tests that a TSA's page shows the periods without a lease, for example after the TSA was disconnected. The lease lasts three minutes. */
 
 import test, { type ExecutionContext } from 'ava';
 import { textOf } from '#console/view/html.js';

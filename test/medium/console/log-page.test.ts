@@ -1,4 +1,4 @@
-/** The Log page on a real log: what it says of a record, and what the verifier that is bundled for browsers makes of its proof. */
+/** Tests the Log page on a real log: the sentences that describe a record, and the browser bundle that verifies the record's inclusion proof. */
 
 import test from 'ava';
 import { recordCatalogue } from '#state-machine/records.js';

@@ -1,4 +1,4 @@
-/** A subscriber is told that the TAA is out of service only if the TAA is. */
+/** Tests that the console tells a subscriber that the TAA is out of service only when the TAA really is out of service. */
 
 import test, { type ExecutionContext } from 'ava';
 import { Connection } from '#operations/cluster-client/connection.js';

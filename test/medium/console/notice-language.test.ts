@@ -1,4 +1,4 @@
-/** The language of the console's notices, from the page's request to the node's renderer. */
+/** Tests that the console lists notices in the right language, from the page's request to the node that renders the notice. */
 
 import test, { type ExecutionContext } from 'ava';
 import { concat, hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** The console follows an order whose outcome is unknown. The state machine is real, and the test decides whether it has a majority. */
+/** Tests how the console tracks an order whose outcome is unknown. The state machine is real, and the test simulates the loss of the Raft majority. */
 
 import test, { type ExecutionContext } from 'ava';
 import { hexOf } from '#base/bytes.js';

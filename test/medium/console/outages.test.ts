@@ -1,4 +1,4 @@
-/** In an outage of the TAA, every page leads with the cause for staff, and with the TAA's fault for a subscriber. */
+/** Tests the banner on every console page during an outage of the TAA: staff see the cause, and a subscriber sees that the fault is the TAA's. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

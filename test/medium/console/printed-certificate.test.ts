@@ -1,4 +1,4 @@
-/** The console prints each certificate, for staff and for the TSA's own subscriber. */
+/** Tests that the console provides each time-audit certificate as a PDF, to staff and to the subscriber that owns the TSA. */
 
 import test, { type ExecutionContext } from 'ava';
 import * as tsas from '#console/view/tsas/api.js';

@@ -1,4 +1,4 @@
-/** Screens show the time of a stop and its release as "not before" if cluster time stood still. */
+/** Tests that the time of a stop or a release is shown as "not before" if cluster time was frozen when the order was recorded. */
 
 import test from 'ava';
 import { taiNs, type ClockState } from '#base/time/types.js';

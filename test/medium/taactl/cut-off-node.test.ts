@@ -1,4 +1,4 @@
-/** Streams and lists when their first endpoint is cut off from its peers, and keeps answering. */
+/** Tests streaming and listing commands when the first endpoint of `taactl` is a node that still responds but is partitioned from its peers. */
 
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';

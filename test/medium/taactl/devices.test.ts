@@ -1,4 +1,4 @@
-/** How people name a device on the command line. */
+/** Tests how `taactl` finds a device from the id, name or prefix that is given on the command line. */
 
 import test from 'ava';
 import { matchDevices, selectDevice } from '#operations/cluster-client/device-lookup.js';

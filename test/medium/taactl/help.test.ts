@@ -1,4 +1,4 @@
-/** The help of the three programs. The examples of taad and taa-agent are run in test/slow/taactl/examples.test.ts. */
+/** Tests the help of `taactl`, `taad` and `taa-agent`. The examples of taad and taa-agent are run in test/slow/taactl/examples.test.ts. */
 
 import test from 'ava';
 import { everyCommand, examplesOf, usageOf } from '../../../cmd/shared/help/description.js';

@@ -1,4 +1,4 @@
-/** The program that people run is joined from the modules that the other tests load, and reads messages by its own definitions. */
+/** Tests that the bundled `taactl`, which users run and which has its own message definitions, behaves like the separate modules that other tests load. */
 
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The three programs while their standard output is a file on a disk that is full, or fills up. */
+/** Tests `taactl`, `taad` and `taa-agent` when standard output is a file on a disk that is full or fills up. */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

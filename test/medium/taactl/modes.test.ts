@@ -1,4 +1,4 @@
-/** --dry-run and --watch, and the words that stand for others. */
+/** Tests --dry-run, --watch, and command aliases such as `ls` and plurals. */
 
 import test from 'ava';
 import { describeProgram } from '../../../cmd/taactl/description.js';

@@ -1,6 +1,6 @@
 /**
- * On a terminal, the commands about the cluster open with their answer. Each test pins the sentences, and holds them against the JSON and
- * the exit code: only a state without any fault gets the sentence that has no reservation.
+ * Tests the summary sentence that commands about the cluster print first on a terminal. Each test compares the sentence with the JSON and the
+ * exit code: the summary may report an unqualified success only if there is no fault at all.
  */
 
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Tables, lengths of time, exit codes, contexts: what every command shares. */
+/** Tests the code that all `taactl` commands share: tables, durations, exit codes and connection contexts. */
 
 import { linkSync, lstatSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

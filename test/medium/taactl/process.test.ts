@@ -1,4 +1,4 @@
-/** The program as a process: what a shell, a pipe and an impatient operator get to see. */
+/** Tests `taactl` as a real process: its output and exit code in a shell, in a pipe, and when the operator interrupts it. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

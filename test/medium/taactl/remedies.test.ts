@@ -1,4 +1,4 @@
-/** A remedy works when it is typed: the programs' parsers accept the commands in errors, notices, alerts, pages and supplied files. */
+/** Tests that the programs' parsers accept every command that an error, notice, alert, page or supplied file tells the user to type. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

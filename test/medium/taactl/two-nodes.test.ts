@@ -1,4 +1,4 @@
-/** What `taactl` says when its first endpoint is not the node that knows. */
+/** Tests `taactl` with two endpoints, when the first node lacks information that the second node has. */
 
 import test from 'ava';
 import { encode } from '#base/cbor.js';

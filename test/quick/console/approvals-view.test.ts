@@ -1,4 +1,4 @@
-/** An order that waits, as the Register page offers it to different people. */
+/** Tests how the Register page shows an order that awaits approval, and which actions the page offers to each role. */
 
 import test from 'ava';
 import { flat, textOf, type Child, type Tag } from '#console/view/html.js';

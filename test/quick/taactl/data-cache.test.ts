@@ -1,4 +1,4 @@
-/** Where `taactl` keeps fetched files. */
+/** Tests the choice of the folder in which `taactl` caches downloaded files. */
 
 import { chownSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What the documents tell a reader to do exists: commands with their options, scripts, files and sections. */
+/** Tests that the commands, options, scripts, files and sections that the documentation names all exist. */
 
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';

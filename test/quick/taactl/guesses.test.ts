@@ -1,4 +1,4 @@
-/** What people type before they have read anything. */
+/** Tests that `taactl` suggests the right command when a new user guesses a command or omits an argument. */
 
 import test from 'ava';
 import { withHelpFlag } from '../../../cmd/shared/help/request.js';

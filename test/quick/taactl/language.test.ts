@@ -1,4 +1,4 @@
-/** TAACTL_LANGUAGE chooses the language of the text on a terminal, and of nothing that a program reads or that is kept. */
+/** Tests that TAACTL_LANGUAGE changes the language of terminal text only, and never that of machine-readable output or saved files. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** If an update of yargs changes these private parts, taactl still works but starts more slowly, which no other test would notice. */
+/** Tests the internals of yargs that taactl overrides. If an update changes them, taactl starts more slowly, which no other test would notice. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Tables within a width, and numbers beside the exact strings of JSON. */
+/** Tests how tables are fitted into a width, and the plain numbers that JSON output adds beside 64-bit integers. */
 
 import test from 'ava';
 import { withPlainNumbers } from '../../../cmd/shared/output/plain-numbers.js';

@@ -1,4 +1,4 @@
-/** Prose calls a TSA a TSA. Only commands, flags and records keep the words `client` and `device`. */
+/** Tests that the guides and the help say "TSA". Only commands, flags and records keep the words `client` and `device`. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `taactl audit verify --data-dir` with what an auditor kept from earlier: a copy that fits itself may still be an old or another one. */
+/** Tests `taactl audit verify --data-dir` with checkpoints that an auditor saved earlier. A self-consistent copy may still be outdated or a different log. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** The certificate authority and the birth of a production cluster, as deploy/new-cluster.sh makes them, and what is refused. */
+/** Tests how deploy/new-cluster.sh creates the certificate authority and the genesis of a production cluster, and which inputs are refused. */
 
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';

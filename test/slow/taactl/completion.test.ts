@@ -1,4 +1,4 @@
-/** The scripts that the programs print, asked by bash as a Tab would ask them. */
+/** Tests the programs' shell completion scripts by calling them in bash, as the Tab key would. */
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

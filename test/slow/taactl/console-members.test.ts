@@ -1,4 +1,4 @@
-/** An open console, while scripted nodes replace each other. ../cluster/members/following.test.ts does the same with real nodes. */
+/** Tests that an open console follows changes of the cluster's members, with scripted nodes. ../cluster/members/following.test.ts uses real nodes. */
 
 import test from 'ava';
 import { RpcError } from '#platform/wire/rpc-error.js';

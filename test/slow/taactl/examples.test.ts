@@ -1,4 +1,4 @@
-/** taad and taa-agent parse as they run, so their examples are run, with paths at which nothing can be read or written. */
+/** Runs the examples in the help of `taad` and `taa-agent`, to test that they parse. The examples get paths at which nothing can be read or written. */
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `taactl node inspect` on real directories: what it shows, and how it ends for a whole, a damaged and no directory. */
+/** Tests the output and exit code of `taactl node inspect` for an intact, a damaged and a missing data directory. */
 
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Nodes and people join by request: every party has a directory of its own, and only public files pass between them. */
+/** Tests the enrolment of nodes and people. Every party has its own directory, and only public files pass between the parties. */
 
 import { X509Certificate } from 'node:crypto';
 import {

@@ -1,4 +1,4 @@
-/** Commands that read much, behind a line of 1 Mbit/s, with the default deadlines. */
+/** Tests that commands that download much data finish within the default deadlines over a link of 1 Mbit/s. */
 
 import { join } from 'node:path';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** `taactl console` as a process, asked as its page would ask. */
+/** Starts `taactl console` as a process, and sends API requests to it as the console's web page would. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** The answers of three nodes, as a survey collects them. */
+/** Builds fake status responses of three nodes, in the form in which the cluster survey of `taactl doctor` collects them. */
 
 import type { SurveyedNode } from '#operations/cluster-client/survey.js';
 import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';

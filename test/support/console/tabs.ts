@@ -1,4 +1,4 @@
-/** What a person does in a browser's tab with the console. */
+/** Helpers that operate the console in a browser tab, as a user would. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** Consoles of different people before one node with a real state machine and two subscribers. */
+/** A test fixture: one node with a real state machine and two subscribers, and web consoles through which different people use that node. */
 
 import { createPrivateKey } from 'node:crypto';
 import { request, type IncomingHttpHeaders } from 'node:http';

@@ -1,4 +1,4 @@
-/** The data directory of a stopped node, as an auditor gets it. */
+/** Builds a copy of a stopped node's data directory, as an auditor would receive it. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

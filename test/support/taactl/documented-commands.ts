@@ -1,6 +1,6 @@
 /**
- * The `taactl` command lines that a document names, and whether the program knows them. A line of a block of shell is a whole
- * command; a mention in the text may leave out what it does not speak of.
+ * Finds the `taactl` command lines in a document, and checks that the program accepts them. A line in a shell block must be a complete
+ * command, while a command that is mentioned in prose may omit arguments.
  */
 
 import { loadCommands } from '../../../cmd/taactl/commands.js';

@@ -1,4 +1,4 @@
-/** Commands of the documents, run as written: `taactl` and `taad` are the programs of this build, the shell is bash. */
+/** Runs the documentation's commands as written, in bash, with the `taactl` and `taad` of this build. */
 
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

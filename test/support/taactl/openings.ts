@@ -1,4 +1,4 @@
-/** Reads the opening sentence of a command from a terminal, and holds the rest of the screen against what a pipe gets. */
+/** Reads the summary sentence that a command prints first on a terminal, and compares the rest of the screen with the command's piped output. */
 
 import type { ExecutionContext } from 'ava';
 import { taactl, taactlOnScreen } from './run.js';

@@ -1,4 +1,4 @@
-/** `taactl` run by an account to which a mode of 0 closes a file: nothing is closed to root. */
+/** Runs `taactl` as an unprivileged user, so that tests can make a file unreadable with mode 0. Root could read the file anyway. */
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

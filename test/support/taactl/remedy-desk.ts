@@ -1,4 +1,4 @@
-/** A reader who gets an answer from `taactl`, and types the command that the answer prints. */
+/** Simulates a user who gets an answer from `taactl`, and then runs the command that the answer recommends. */
 
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';

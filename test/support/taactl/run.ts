@@ -1,4 +1,4 @@
-/** One taactl command line, run in this process: what it printed and how it ended. */
+/** Runs one `taactl` command line in the test process, and returns the output and the exit code. */
 
 import { stripVTControlCharacters } from 'node:util';
 import { widthOf } from '../../../cmd/shared/output/text-width.js';

@@ -1,4 +1,4 @@
-/** taactl against the real state machine behind a real listener. */
+/** A test fixture that runs `taactl` against the real state machine behind a real listener. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

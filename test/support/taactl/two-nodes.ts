@@ -1,4 +1,4 @@
-/** A laboratory of two nodes that only answer what a test tells them, and taactl with both as its endpoints. */
+/** Two stub nodes whose responses the test scripts, and a `taactl` that has both nodes as its endpoints. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

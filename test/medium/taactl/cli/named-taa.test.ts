@@ -1,4 +1,4 @@
-/** A forger runs a TAA under the real one's name, and hands over its archive. No command takes that archive's word for its TAA. */
+/** Tests that no command trusts the genesis in an archive unless the user names the TAA. A forger could run a TAA under the real TAA's name. */
 
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

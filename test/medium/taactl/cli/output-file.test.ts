@@ -1,4 +1,4 @@
-/** A flag that names a file to write replaces an earlier output, and nothing else. */
+/** Tests that a flag that names an output file overwrites an earlier output, but never a user's document. */
 
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Terminal, console and verify.html give one answer in the same words and colours, and `cert get` writes what it rests on. */
+/** Tests that the terminal, the console and verify.html show an answer in the same words and colours, and that `cert get` writes the answer's evidence. */
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

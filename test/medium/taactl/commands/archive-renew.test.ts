@@ -1,4 +1,4 @@
-/** `taactl archive renew` takes each of its files from a pipe, as a password manager gives it. A pipe can be read only once. */
+/** Tests that `taactl archive renew` accepts each input file as a pipe, such as one from a password manager. A pipe can be read only once. */
 
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** `taactl cert`: what a certificate says to somebody who has nothing but files, and that the file named is the one verified. */
+/** Tests `taactl cert` offline: how it shows a time-audit certificate, and that it verifies exactly the file that the user named. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

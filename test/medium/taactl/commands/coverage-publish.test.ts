@@ -1,4 +1,4 @@
-/** What `taactl coverage publish` and `service export-final` leave in the folders for a web server. */
+/** Tests the files that `taactl coverage publish` and `service export-final` write for a web server. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** What doctor makes of the answer of a production clock. */
+/** Tests the findings that `taactl doctor` derives from the status that a node's real clock reports, for example in holdover. */
 
 import test from 'ava';
 import type { ApprovedLeap } from '#state-machine/model.js';

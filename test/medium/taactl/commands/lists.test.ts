@@ -1,4 +1,4 @@
-/** Each list shows what its reader came for, also on a terminal of 80 columns. */
+/** Tests that the tables of `taactl` keep their essential columns, even on a terminal of 80 columns. */
 
 import test from 'ava';
 import { taiFromDate } from '#base/time/leap-table.js';

@@ -1,4 +1,4 @@
-/** `taactl cert verify` about a moment: what was measured is one answer, and whether it vouches for that time another. */
+/** Tests `taactl cert verify` for a moment. The command reports separately what an audit measured and whether the evidence covers that moment. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

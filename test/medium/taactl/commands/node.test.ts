@@ -1,4 +1,4 @@
-/** `taactl node …` as far as it needs no node: what is refused before anything is signed, and what answers are taken for. */
+/** Tests `taactl node …` without a running node: the input that is refused before an order is signed, and how responses are interpreted. */
 
 import test from 'ava';
 import { stringify } from 'yaml';

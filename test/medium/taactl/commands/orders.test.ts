@@ -1,4 +1,4 @@
-/** What orders say about their target, and `taactl client retire`, against the real state machine. */
+/** Tests how `taactl` names the target of an order in its output, and tests `taactl client retire`, against the real state machine. */
 
 import test, { type ExecutionContext } from 'ava';
 import { DAY, taiNs } from '#base/time/types.js';

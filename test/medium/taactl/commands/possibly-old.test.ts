@@ -1,4 +1,4 @@
-/** What taactl answers, saves and publishes when its only node cannot prove that it is current. */
+/** Tests the answers and files that `taactl` produces when the only reachable node cannot prove that its state is current. */
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

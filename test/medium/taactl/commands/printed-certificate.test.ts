@@ -1,4 +1,4 @@
-/** `taactl cert verify --pdf`: what the printed certificate shows, and that its attachments prove it. */
+/** Tests `taactl cert verify --pdf`: the contents of the PDF certificate, and that the PDF's attachments prove those contents. */
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** `taactl recovery`: a file that gathers signatures at several sites, and what may go wrong with it on the way. */
+/** Tests `taactl recovery`: how the recovery file collects signatures at several sites, and the mistakes that can happen in that procedure. */
 
 import {
   chmodSync,

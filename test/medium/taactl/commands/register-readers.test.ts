@@ -1,4 +1,4 @@
-/** Who can read the documents of the register, and what `taactl` says before all subscribers can, against the real state machine. */
+/** Tests who can read the register's documents, and that `taactl` warns before it shares a document with all subscribers. The state machine is real. */
 
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A restriction is ordered again while the order to lift it waits for approval, against the real state machine. */
+/** Tests ordering a restriction, such as a stop, a second time while the order to lift the first awaits approval. The state machine is real. */
 
 import { createHash } from 'node:crypto';
 import test, { type ExecutionContext } from 'ava';

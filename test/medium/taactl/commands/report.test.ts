@@ -1,4 +1,4 @@
-/** `taactl report …` on a copied data directory: whoever has the log derives the report that is on record. */
+/** Tests `taactl report …` on a copied data directory: anybody who has the log can reproduce the monthly report that was recorded. */
 
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

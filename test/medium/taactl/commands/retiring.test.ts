@@ -1,4 +1,4 @@
-/** What a terminal of 80 columns shows of a TSA on its way to retirement. */
+/** Tests how `taactl` shows a TSA whose retirement is pending, on a terminal of 80 columns. */
 
 import { Readable } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** Reports of a theft that happened while cluster time stood still, against the real state machine behind a real listener. */
+/** Tests reports of a key that was stolen while cluster time was frozen, against the real state machine behind a real listener. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

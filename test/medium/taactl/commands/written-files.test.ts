@@ -1,4 +1,4 @@
-/** The commands that sign a written text, given a file that is not Unicode. */
+/** Tests how the commands that sign a text file handle a file that is not in a Unicode encoding. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

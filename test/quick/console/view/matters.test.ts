@@ -1,4 +1,4 @@
-/** The period of a restriction or a doubt, as the console words it. */
+/** Tests the text with which the console describes the period of a restriction or a doubt. */
 
 import test from 'ava';
 import { textOf } from '#console/view/html.js';

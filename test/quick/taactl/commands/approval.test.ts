@@ -1,4 +1,4 @@
-/** What somebody sees before signing another person's order rests on signatures, not on the word of the node that was asked. */
+/** Tests that `taactl approval` verifies the signatures of an order that it shows to an approver, and does not trust the node that supplied the order. */
 
 import test from 'ava';
 import { statementFields } from '#operations/operator/orders/text.js';

@@ -1,4 +1,4 @@
-/** What an order about leap seconds leads to is said with it. */
+/** Tests that `taactl clock leap` explains the consequences of an order about leap seconds. */
 
 import test from 'ava';
 import { CliError } from '#operations/cluster-client/errors.js';

@@ -1,4 +1,4 @@
-/** What `taactl clock` makes of the nodes' answers. */
+/** Tests how `taactl clock` presents the nodes' responses. */
 
 import test from 'ava';
 import { factTable } from '../../../../cmd/taactl/commands/clock/history.js';

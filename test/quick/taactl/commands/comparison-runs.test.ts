@@ -1,4 +1,4 @@
-/** How `taactl clock history` folds comparisons on a terminal. */
+/** Tests how `taactl clock history` collapses consecutive clock comparisons into rows on a terminal. */
 
 import test from 'ava';
 import { MINUTE, taiNs } from '#base/time/types.js';

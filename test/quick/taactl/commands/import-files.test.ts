@@ -1,4 +1,4 @@
-/** What `taactl` says of a file before anybody signs that it goes into the log. */
+/** Tests how `taactl` checks and describes an imported file, before the order that records the file in the log is signed. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

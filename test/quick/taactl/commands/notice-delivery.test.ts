@@ -1,4 +1,4 @@
-/** What `taactl notice test` and `taactl subscriber show` say where a cluster is mixed, or a notice can no longer be sent. */
+/** Tests the output of `taactl notice test` and `subscriber show` when the nodes differ from each other, or a notice can no longer be sent. */
 
 import test from 'ava';
 import { contactText, undeliveredFields } from '../../../../cmd/taactl/commands/notice/deliveries.js';

@@ -1,4 +1,4 @@
-/** Mistakes about notices and subscribers are found before anything is signed. */
+/** Tests that `taactl notice` and `taactl subscriber` reject mistaken input before an order is signed. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

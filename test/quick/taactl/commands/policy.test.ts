@@ -1,4 +1,4 @@
-/** What `taactl` refuses to sign, because it would stop TSAs or clocks that are in order. */
+/** Tests that `taactl` refuses to sign a policy that would stop healthy TSAs or clocks. */
 
 import test from 'ava';
 import {

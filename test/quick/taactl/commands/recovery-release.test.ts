@@ -1,4 +1,4 @@
-/** Which orders `taactl recovery release` makes of what was found out. */
+/** Tests which orders `taactl recovery release` derives from the review of a recovery. */
 
 import test from 'ava';
 import type { DeviceFindings, RecoveryFindings } from '#operations/procedures/recovery/findings.js';

@@ -1,4 +1,4 @@
-/** Which waiting orders make `taactl recovery release` leave a held TSA out. */
+/** Tests when `taactl recovery release` skips a held TSA because another order about that TSA awaits approval. */
 
 import test from 'ava';
 import { encode } from '#base/cbor.js';

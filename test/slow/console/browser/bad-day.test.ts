@@ -1,4 +1,4 @@
-/** The console in a real browser while things go wrong: a failing TSA, wrong input, a false reference, and an order that must wait. */
+/** Tests the console in a real browser with faults: a failing TSA, wrong input, a reference that gives wrong time, and an order that must wait. */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** `taactl check --evidence ADDRESS` with a sound web server. */
+/** Tests `taactl check --evidence ADDRESS` with a web server that works correctly. */
 
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** `--save-proof` keeps the earlier proof whenever the new one shows less. */
+/** Tests that `taactl check --save-proof` keeps the earlier proof file whenever the new file proves less. */
 
 import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

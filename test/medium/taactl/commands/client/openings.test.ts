@@ -1,4 +1,4 @@
-/** The opening sentences of `client show`, `stop` and `release`, against the real state machine. */
+/** Tests the summary sentences that `taactl client show`, `stop` and `release` print first, against the real state machine. */
 
 import test, { type ExecutionContext } from 'ava';
 import { DAY, MINUTE, NS_PER_MS, taiNs } from '#base/time/types.js';

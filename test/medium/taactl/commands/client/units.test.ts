@@ -1,4 +1,4 @@
-/** Which kind the key of an added unit gets, as the real state machine then holds it. */
+/** Tests whether a unit that `taactl client add-unit` adds becomes a recording unit, against the real state machine. */
 
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';

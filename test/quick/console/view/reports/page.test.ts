@@ -1,4 +1,4 @@
-/** When the Reports page asks a node for the list of reports, which is expensive. */
+/** Tests that the Reports page reloads the list of reports only when needed, because that request is expensive for a node. */
 
 import test from 'ava';
 import { listReports, type Notice } from '#console/view/reports/api.js';
