@@ -1,4 +1,4 @@
-/** The data for the compliance table, from a running cluster or a copied data directory. Both give the same result. */
+/** Reads the data for the table of compliance with the accreditation criteria. A running cluster and a copied data directory give the same data. */
 
 import { fetchCurrentStatus } from '../cluster-client/answers.js';
 import type { ExportSource } from './export/write.js';

@@ -1,4 +1,4 @@
-/** Chooses the node whose log is downloaded, and those that it is compared with. */
+/** Chooses the node whose log an auditor downloads, and the other nodes with which that log is compared. */
 
 import type { Connection, Endpoint } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';

@@ -1,7 +1,7 @@
 /**
  * Prints an audit certificate as a PDF that carries its evidence as attachments, for `taactl cert verify`, the console and the export for an
- * examiner. The same evidence and names give the same file for as long as they give the same answer.
- * Import this module on demand, because it loads the PDF library.
+ * examiner. The same evidence and names give the same file for as long as the verifier's answer stays the same. Import this module on demand,
+ * because it loads the PDF library.
  */
 
 import { hexOf } from '#base/bytes.js';

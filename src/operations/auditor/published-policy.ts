@@ -1,4 +1,4 @@
-/** Adds to the facts of the compliance table what only the document of the published TAA policy shows. */
+/** Adds to the compliance table the facts that can be read only from the published TAA policy document. */
 
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterFacts } from '#reporting/compliance/core/cluster-facts.js';

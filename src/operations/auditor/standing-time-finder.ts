@@ -1,4 +1,4 @@
-/** Finds the standing times among records where no node can be asked: in a stored log, or in records that have just arrived. */
+/** Finds the records that were written while cluster time was frozen, without asking a node: in a stored log, or among newly streamed records. */
 
 import { recordOf } from '#evidence/log/audit-records.js';
 import { ClockOutages } from '#reporting/history/clock-outages.js';

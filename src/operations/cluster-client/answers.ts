@@ -1,4 +1,4 @@
-/** What the nodes answer about themselves and their devices. */
+/** Types and helpers for the nodes' replies about their own status and about devices. */
 
 import { createHash } from 'node:crypto';
 import type { RpcError } from '#platform/wire/rpc-error.js';

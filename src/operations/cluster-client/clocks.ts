@@ -1,4 +1,4 @@
-/** What the nodes answer about their clocks and their lists of leap seconds. */
+/** The nodes' replies about their clocks and their leap-second lists. */
 
 import { beginningOf, monthAt } from '#base/time/month.js';
 import { NS_PER_S } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** Reads the facts of a device's condition from a node's answer. */
+/** Extracts from a node's reply the facts that decide a device's condition, such as whether the device may issue. */
 
 import type { ConditionFacts } from '#state-machine/audits/device-condition.js';
 import type { Client } from './messages.js';

@@ -1,4 +1,4 @@
-/** Which TSAs need a person, for `taactl` and the console. The browser loads this file too, so it imports only types. */
+/** Finds the TSAs that need an operator's attention, for `taactl` and the console. The browser loads this file too, so it imports only types. */
 
 import type { EvidenceGap } from '#state-machine/audits/conditions.js';
 import type { Device, LiveCondition } from './device-summary.js';

@@ -1,4 +1,4 @@
-/** Which members hold the whole history, according to the answers of the nodes. */
+/** Determines from the nodes' replies which members hold the whole audit log, including its oldest records. */
 
 import type { Status } from './messages.js';
 

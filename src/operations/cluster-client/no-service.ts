@@ -1,4 +1,4 @@
-/** Finds out whether a subscriber is without service through the TAA's fault. A node tells a subscriber neither its leader nor its faults. */
+/** Finds out whether a subscriber is without service through the TAA's fault. Nodes reveal neither the leader nor their faults to subscribers. */
 
 import type { Connection } from './connection.js';
 import { hasLapsed } from './device-troubles.js';

@@ -1,6 +1,6 @@
 /**
  * Holds the gRPC clients with which a `Connection` reaches the nodes of a cluster, and makes single calls on them. The pool remembers the
- * order in which calls try the nodes, and which nodes have let a call wait in vain, so that a command waits for a lost site only once.
+ * order in which calls try the nodes, and which nodes have let a call time out, so that a command waits for a lost site only once.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';

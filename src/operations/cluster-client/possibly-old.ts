@@ -1,4 +1,4 @@
-/** What people are told when no node in reach could prove that its state is current. */
+/** The warning that is shown when no reachable node could prove that its state is current. */
 
 import { formatRoughly } from '#base/time/duration-text.js';
 import { NS_PER_S } from '#base/time/types.js';

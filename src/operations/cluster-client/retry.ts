@@ -1,4 +1,4 @@
-/** Repeats a call to the cluster that failed for a passing reason. Every wait ends, with the last error. */
+/** Retries a call to the cluster after a transient failure. Retries are limited, and the last error is then thrown. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isWorthRepeating } from '#platform/wire/missing-history.js';

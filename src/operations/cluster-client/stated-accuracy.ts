@@ -1,4 +1,4 @@
-/** Compares the accuracy that the tokens of a TSA state with what its last audit by token found. */
+/** Compares the accuracy that a TSA claims in its tokens with the result of the TSA's last audit by token. */
 
 import { recordAs } from '#state-machine/records/index.js';
 import { recordOf } from '#evidence/log/audit-records.js';

@@ -1,5 +1,5 @@
 /**
- * The fetched files in the user's cache. Nothing in it is trusted: whoever reads a file verifies it again.
+ * The user's cache of the files that `taactl check` downloads. The cache is not trusted: every file is verified again when it is read.
  *
  *   indexes/HASH                       the index of the address with this hash
  *   crls/HASH                          the CRL at the address with this hash

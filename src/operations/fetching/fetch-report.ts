@@ -1,4 +1,4 @@
-/** What a check tells about its web servers, once it has ended. */
+/** The failures and warnings about web servers that `taactl check` reports at the end of a run. */
 
 import { isListName } from '#evidence/published/names.js';
 import type { FailureCause, ServerWarning } from '#verifier/fetching/faults.js';

@@ -1,4 +1,4 @@
-/** Finds out whose folder an address names. The index says so, and the genesis counts only if the reader has named it. */
+/** Opens a TAA's published evidence folder at a URL. The folder's index names the TAA, whose genesis is accepted only if the user trusts it. */
 
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,6 +1,6 @@
 /**
- * The published folder of one TAA during one check. It fetches the evidence files that list a token's key, and the hourly lists that it is
- * asked for, and each of them at most once.
+ * Reads one TAA's published evidence folder during a run of `taactl check`: the evidence files that list a token's key, and the requested
+ * hourly token lists. Each file is fetched at most once.
  */
 
 import { hexOf } from '#base/bytes.js';

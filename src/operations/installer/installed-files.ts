@@ -1,6 +1,6 @@
 /**
- * Tells the files that this program wrote from those that an operator has edited, so that corrected settings can replace only the former.
- * A file's checksum enters the list before the file is written. After a crash, both its old and its new contents are therefore on the list.
+ * Distinguishes the files that this program wrote from those that an operator has edited, so that corrected settings can replace only the former. A file's
+ * checksum enters the list before the file is written. After a crash, both its old and its new contents are therefore on the list.
  */
 
 import { existsSync, readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The machine of a site as root sees it: the paths that the package's units name, and its programs. */
+/** The interface through which the installer, as root, uses a site's machine: the paths that the package's systemd units name, and the programs. */
 
 import { statSync } from 'node:fs';
 import type { NodeAccount } from './node-account/tasks.js';

@@ -1,6 +1,6 @@
 /**
- * Sets up the off-site backup. Every run of that backup prunes its repository, and the repository from which a cluster was restored is
- * evidence. Its address can be spelt in many ways, so the rule does not depend on it: a node begins only in a repository without snapshots.
+ * Sets up the off-site backup. Every run of that backup prunes its repository, and the repository from which a cluster was restored is evidence. A
+ * repository's address can be spelt in many ways, so addresses are not compared: a node starts its backups only in a repository without restic snapshots.
  */
 
 import { randomBytes } from 'node:crypto';

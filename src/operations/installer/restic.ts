@@ -1,4 +1,4 @@
-/** Runs restic under the node's account, in a unit whose variables systemd reads from a file, as it does for the off-site backup. */
+/** Runs restic under the node's account, in a systemd unit that reads its environment from a file, as the unit of the off-site backup does. */
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The operator's settings for a new node: from one file for all sites, or from the safe of the site's former node. */
+/** Reads the operator's settings for a new node: from one file for all sites, or from the offline recovery copy (safe) of the site's former node. */
 
 import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Starts the node of a prepared site, waits for it, and makes its first backups through the units that will make all later ones. */
+/** Starts the node of a prepared site, waits for it, and makes its first backups through the systemd units that make all later backups. */
 
 import { existsSync, statSync } from 'node:fs';
 import { backupUnits } from '#node/runtime/backup/last-runs.js';

@@ -1,6 +1,6 @@
 /**
- * `taad up`: makes a running site of a machine that has its keys. It keeps no record of its progress. Each step looks at the machine and
- * does what is missing, so the command can be repeated after any interruption. The operator's input is checked before the first change.
+ * `taad up`: installs and starts a node on a machine that already has the node's keys. The command keeps no record of its progress. Each step looks at the
+ * machine and does what is missing, so the command can be repeated after any interruption. The operator's input is checked before the first change.
  */
 
 import { existsSync, statSync } from 'node:fs';

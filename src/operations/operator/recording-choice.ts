@@ -1,6 +1,6 @@
 /**
- * Decides whether the keys of added units record their tokens. The choice is for ever, so a TSA's first unit has no default. Later,
- * the default never ends a TSA's recording, and never gives a recording key to a TSA that could then not issue.
+ * Decides whether newly added units become recording units. The choice is permanent, so a TSA's first unit has no default. For later units,
+ * the default never ends a TSA's recording, and never makes a recording unit if the TSA could then not issue.
  */
 
 import { hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** What the signer of an order must know about units whose tokens are recorded, and the one check that the cluster cannot make. */
+/** Warnings for the signer of an order about recording units, and a check of such orders that the cluster itself cannot make. */
 
 import { recordAs } from '#state-machine/records/index.js';
 import { equalBytes } from '#base/bytes.js';

@@ -1,7 +1,7 @@
 /**
- * Builds a request to revoke a certificate that another authority issued. RFC 5280 defines a revocation, but not how to request one. Most
- * authorities want issuer and serial number, by mail or in a form, and proof that the requester holds the key. The proof is a certification
- * request (RFC 2986), which OpenSSL can verify and which only the authority could turn into a certificate.
+ * Builds a request to revoke a certificate that an outside certificate authority issued. RFC 5280 defines a revocation, but not how to request
+ * one. Most authorities want issuer and serial number, by mail or in a form, and proof that the requester holds the key. The proof is a
+ * certification request (RFC 2986), which OpenSSL can verify and which only the authority could turn into a certificate.
  */
 
 import { X509Certificate, type KeyObject } from 'node:crypto';

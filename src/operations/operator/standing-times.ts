@@ -1,4 +1,4 @@
-/** Tells screens which cluster times are only lower bounds, because the clocks had an outage (src/reporting/history/clock-outages.ts). */
+/** Fetches the frozen cluster times (src/reporting/history/clock-outages.ts), so that output can mark a record's time as only a lower bound. */
 
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { Connection } from '../cluster-client/connection.js';

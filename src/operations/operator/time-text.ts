@@ -1,4 +1,4 @@
-/** Lengths of time and instants as messages to people write them. */
+/** Formats durations and instants for messages to people. */
 
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';

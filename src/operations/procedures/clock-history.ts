@@ -1,4 +1,4 @@
-/** Reads from the log what the state lacks about keys and wrong clocks after the raise to state machine version 10. */
+/** Reads from the log the earlier facts about keys and wrong clocks that the replicated state lacks after an upgrade to state machine version 10. */
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
 import { scanning, WHOLE_LOG } from '../auditor/scanning.js';

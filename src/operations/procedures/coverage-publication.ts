@@ -1,6 +1,6 @@
 /**
  * Keeps a directory of public evidence up to date: a file and a page for each TSA that has opted in, and none for one that has opted out.
- * ./folder-publication.ts adds the files by which readers find those.
+ * ./folder-publication.ts adds the index files that lead readers to each TSA's files.
  */
 
 import { existsSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Finds the times that wrong clocks wrote under earlier state machine versions, by applying the rules of the present one to the failed audits
- * and the reports of that time. Apply cannot read the log, so people add these doubts.
+ * Finds the wrong times that faulty clocks wrote into tokens under earlier state machine versions, by applying the current version's rules to
+ * the old failed audits and fault reports. The state machine cannot read the log, so people add the resulting doubts by order.
  */
 
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';

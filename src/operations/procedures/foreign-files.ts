@@ -1,8 +1,9 @@
 /**
- * Tells the files that a publication may replace or remove from somebody else's. The folder may belong to a company's web site, whose own
- * `news.html` must survive a TSA that is named "news". It may also hold the files of a former TAA, which cannot write them again.
+ * Decides which files in a folder the publication of evidence may replace or remove, and which belong to somebody else. The folder may belong
+ * to a company's web site, whose own `news.html` must survive a TSA that is named "news". It may also hold the files of a former TAA, which
+ * cannot write them again.
  *
- * A damaged file of our own must be replaced. So a file counts as another TAA's only if it is sound.
+ * A damaged file of our own must be replaced. So a file counts as another TAA's only if it is intact.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Who holds a compromised key, the orders that end its use, and what it puts in doubt. */
+/** Plans the report of a compromised key: finds the key's holder, the orders that end the key's use, and the evidence that is put in doubt. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Keeps the hourly token lists of a device beside its public evidence file. An hour is written once, when no list can be added to it. */
+/** Publishes a device's hourly token lists beside its evidence file. The file of an hour is written once, when that hour can get no more lists. */
 
 import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** Reads the TAA policy: its published versions, the cluster's values that it may state, and its source files. */
+/** Reads the TAA policy document: its published versions, its source files, and the cluster's values that the document may quote. */
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';

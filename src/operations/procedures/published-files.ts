@@ -1,4 +1,4 @@
-/** The published files of one TSA, and what people are told when such a file stays as it is. */
+/** Names and reads the published evidence file and page of one TSA, and words the warnings for a file that a publication leaves unchanged. */
 
 import { join } from 'node:path';
 import { CliError, exitCodes } from '../cluster-client/errors.js';

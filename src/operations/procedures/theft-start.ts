@@ -1,6 +1,6 @@
 /**
- * Chooses the `since` of a report of theft. The report voids the token lists whose records bear a time from `since` on. But while cluster time
- * stands still, a record that is made after the theft bears a time before it. So `since` moves back to that standing time.
+ * Chooses the start time, `since`, of the report of a stolen key. The report voids the token lists whose records bear a time from `since` on.
+ * But while cluster time is frozen, a record that is made after the theft bears a time before it. So `since` moves back to the frozen time.
  *
  *   true time       ── 10:00:00 ── theft at 10:02 ── thief's list ── 10:05:00 ──▶
  *   cluster time       10:00:00 ──────────────────── 10:00:00        10:05:00

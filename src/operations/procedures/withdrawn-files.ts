@@ -1,5 +1,5 @@
 /**
- * Decides about published files for which the log shows no consent.
+ * Decides whether to remove a TSA's published evidence files when the log shows no consent to their publication.
  *
  * Invariant: only a recorded withdrawal removes a file, and only when the node has proved to be current. A consent that is merely missing may
  * be lost in a recovery, and the files may then be the only evidence of the lost period.

@@ -1,7 +1,7 @@
 /**
- * Exports a log into an archive, or extends one. A run walks the log from where ./resume.ts lets it begin. A bundle that the archive has
- * already is kept if the signed tree contains it, and fetched otherwise, so the same code begins, extends, continues and repairs an archive.
- * The source is not trusted: only what the checkpoint proves is written.
+ * Exports a log into an archive, or extends one. ./resume.ts decides where a run begins. A bundle (a file of consecutive records) that the
+ * archive has already is kept if it matches the signed tree, and fetched otherwise, so the same code begins, extends, continues and repairs an
+ * archive. The source is not trusted: only what the checkpoint proves is written.
  */
 
 import { rm } from 'node:fs/promises';

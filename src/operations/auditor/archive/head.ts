@@ -1,4 +1,4 @@
-/** The end of an archive: a checkpoint, with the membership changes that show who had to sign it. */
+/** The head of an archive: its latest checkpoint, with the membership changes that show which nodes had to sign that checkpoint. */
 
 import { nodeVerifier } from '#base/crypto.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';

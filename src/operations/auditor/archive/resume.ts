@@ -1,7 +1,7 @@
 /**
- * Lets an export continue where the last one ended. That one left the edge of its tree and its survey in the file `checked`. They are used
- * only if the new checkpoint contains that tree, and if every old file whose turn it is turns out sound. One damaged file casts doubt on
- * the medium, so the export then begins at the first record, which repairs all of them.
+ * Lets an export of an archive continue where the previous export ended. That export saved the right edge of its Merkle tree and its survey
+ * (./survey.ts) in the file `checked`. Both are used only if the new checkpoint contains that tree, and if the old files that are due for a
+ * check are intact. One damaged file suggests a failing medium, so the export then begins at the first record, which repairs every file.
  */
 
 import { TileReader } from '#audit/tile-reader.js';

@@ -1,6 +1,6 @@
 /**
- * What a daily timer has to time-stamp. Renewing every record at every run would cost a growing number of time-stamps, and reading the
- * whole archive can take hours. So this reads only the evidence records.
+ * Decides which evidence records of an archive the daily timer must create or renew. Renewing all of them at every run would cost a growing
+ * number of time-stamps, and reading the whole archive can take hours. So the decision reads only the evidence records.
  */
 
 import { exportPath } from '#node/store/archive/layout.js';

@@ -1,4 +1,4 @@
-/** Collects from the leaves of a log what an archive holds beside the tree: the detached bodies, and the positions of the registrations. */
+/** Collects from a log's records what an archive holds beside the Merkle tree: the detached bodies, and the positions of the devices' registrations. */
 
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { CborKeyPicker } from '#base/cbor/pick.js';

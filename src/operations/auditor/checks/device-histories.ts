@@ -1,5 +1,5 @@
 /**
- * Tracks each device's standing (last failure, restrictions and units) through the log. From version 6 on each measurement repeats it
+ * Tracks each device's state (last failure, restrictions and units) through the log. From version 6 on each measurement repeats that state
  * (src/state-machine/audits/device-state.ts), and evidence about a moment relies on that copy alone.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Checks the doubts of a log. Each `doubtRoot` record must hold the root of exactly the doubts and devices that follow from the records
- * before it. What people entered or stated about a key must agree with the causes in the log.
+ * Checks the doubts of a log. Each `doubtRoot` record must hold the root of exactly the doubts and devices that follow from the records before
+ * it. The doubts that people entered, and their statements about keys, must agree with the causes that the log records.
  */
 
 import type { LeafIndex } from '#audit/types.js';

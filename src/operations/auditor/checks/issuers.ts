@@ -1,6 +1,6 @@
 /**
- * Tracks each node's issuing certificate through the log. Once an entry gives a node a new issuing key, the old key may sign nothing more.
- * Nor may a key that was reported as compromised, or a certificate under a distrusted root.
+ * Tracks each node's issuing certificate through the log. Once the log gives a node a new issuing key, the old key may sign nothing more. Nor
+ * may a key that was reported as compromised, or a certificate under a distrusted root.
  */
 
 import { keyDigest } from '#state-machine/members/retired-keys.js';

@@ -1,6 +1,6 @@
 /**
- * Computes the policy and the verdict of every audit again, with the functions of the state machine, and compares its certificate with
- * them. An archive has no consensus log whose replay would do that, and the log of a node holds only its last entries.
+ * Recomputes the policy and the verdict of every audit with the state machine's functions, and compares the audit's certificate with the
+ * results. A replay of the consensus log cannot replace this check: an archive has no consensus log, and a node keeps only the latest entries.
  */
 
 import type { LeafIndex } from '#audit/types.js';

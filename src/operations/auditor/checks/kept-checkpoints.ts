@@ -1,6 +1,6 @@
 /**
- * Checkpoints that an auditor kept from earlier verifications. They are the only protection against a rollback or a validly signed fork:
- * however consistent a log is in itself, it must also contain their trees.
+ * Checks a log against the checkpoints that an auditor kept from earlier verifications. Those checkpoints are the only protection against a
+ * rollback or a validly signed fork: even a log that is consistent in itself must contain their trees.
  */
 
 import type { TreeEdge } from '#audit/tree.js';

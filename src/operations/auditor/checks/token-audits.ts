@@ -1,6 +1,6 @@
 /**
- * Checks the audits by token in a log, as apply did (src/state-machine/token-audits/evidence.ts): the tokens are signed by a unit that was
- * registered and not compromised, they answer requests for this very audit and a recent checkpoint. ./judgements.ts checks the verdict.
+ * Checks the audits by token in a log, as the state machine did (src/state-machine/token-audits/evidence.ts): the tokens must be signed by a registered
+ * unit that was not compromised, and must answer requests that are bound to this audit and to a recent checkpoint. ./judgements.ts checks the verdict.
  */
 
 import type { LeafIndex } from '#audit/types.js';

@@ -1,4 +1,4 @@
-/** The words of the configuration diagram. */
+/** The labels and captions of the configuration diagram (./diagram.ts). */
 
 import type { Language } from '#base/language.js';
 

@@ -1,6 +1,6 @@
 /**
- * Derives from the recorded facts of one clock which state it was in when, and over which segments of time its bound is known. Nothing is
- * assumed where nothing is recorded.
+ * Derives from the records of one node's clock the periods of each clock state, and the periods in which the clock's bound is known. Nothing
+ * is assumed where nothing is recorded.
  */
 
 import type { ClockHistoryFact, ComparisonFact, Period, RunFact, TransitionFact } from './history.js';

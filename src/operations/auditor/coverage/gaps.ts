@@ -1,6 +1,6 @@
 /**
- * Finds the token lists for which public evidence may say less than the cluster. A statement names neither the reason for a gap nor the node
- * that audited. So it gives no yes near a gap, and a doubt about one node takes the yes from the tokens of all nodes.
+ * Finds the token lists whose tokens may get a weaker answer from public evidence than from the cluster. A coverage statement names neither the reason for
+ * a gap nor the node that audited. So a statement gives no Yes near a gap, and a doubt about one node removes the Yes whichever node audited.
  *
  *   periods       [───────────────]      [──────────────────────────────]
  *   a node in doubt                                    [────]

@@ -1,4 +1,4 @@
-/** Reads from a running cluster or a copy of its log who has opted in to coverage statements, and the days that are recorded. */
+/** Reads the consents to coverage statements, and the recorded daily statements, from a running cluster or a copy of its log. */
 
 import { strictFieldsOf, type RecordType, type StrictRecord } from '#state-machine/records/index.js';
 import type { CoverageLog } from '#reporting/reports/coverage/derive.js';

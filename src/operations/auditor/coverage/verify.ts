@@ -1,4 +1,4 @@
-/** Derives recorded coverage statements again, and checks that two nodes stood behind each day. */
+/** Derives the recorded coverage statements again from the log, and checks that two nodes vouched for the statements of each day. */
 
 import { recordAs, type StrictRecord } from '#state-machine/records/index.js';
 import { equalBytes } from '#base/bytes.js';

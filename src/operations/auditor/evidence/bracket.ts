@@ -3,8 +3,8 @@
  * (src/evidence/moment/bracket.ts) and its supplement hold the last audit that a device passed before the moment, the first one after it, and
  * the records between them. A token of a recording unit also gets its list file.
  *
- * A verifier recognises the bracket of another moment by records that this file would not choose (src/evidence/moment/objections/own-bracket.ts).
- * So a change of the choice must keep to the rules there.
+ * A verifier concludes that a bracket was made for another moment if it holds records that this file would not choose
+ * (src/evidence/moment/objections/own-bracket.ts). So any change to the choice of records must follow the rules there.
  */
 
 import { hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** A cluster's log as it was at the first question. What many tokens have in common is fetched once. */
+/** A caching view of a cluster's log that keeps the log's size from the first read. Data that many tokens need is fetched only once. */
 
 import { LruCache } from '#audit/lru-cache.js';
 import { hexOf } from '#base/bytes.js';

@@ -1,6 +1,6 @@
 /**
- * Lets the tokens between the same two records of a device share one search. The search for each token still runs in full, but its questions
- * are the same as those for an earlier token, and are answered from memory. So the evidence is what the token would get alone.
+ * Caches the searches in one device's records, so that tokens between the same two records share the reads. The search for each token still runs in full,
+ * but reads that repeat those for an earlier token are answered from memory. So each token gets the evidence that it would get alone.
  */
 
 import { commonOf } from '#state-machine/records/index.js';

@@ -1,4 +1,4 @@
-/** Finds what people wrote into the records in a file of evidence. It cannot be removed, so whoever passes the file on should know. */
+/** Finds the free text that people wrote into the records of an evidence file. The text cannot be removed, so whoever shares the file should know. */
 
 import { decode } from '#base/cbor.js';
 import { isMap, orNull } from '#base/cbor-reader.js';

@@ -1,4 +1,4 @@
-/** Tells the errors that mean "the log has no evidence for this token" from those that end a run of `taactl check`. */
+/** Distinguishes the errors that mean "the log has no evidence for this token" from those that end a run of `taactl check`. */
 
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import type { Reason } from '#evidence/reasons/reason.js';

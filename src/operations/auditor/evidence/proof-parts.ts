@@ -1,4 +1,4 @@
-/** What goes from a log into the proof file of a token. Anchors are sought only here, because a plain check does not need them. */
+/** Collects from a log the parts of a token's proof file. Anchors are looked up only here, because a check without a proof file needs none. */
 
 import {
   decodeTokenListsFile,

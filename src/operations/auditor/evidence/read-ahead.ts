@@ -1,6 +1,6 @@
 /**
- * Fetches for the next tokens while the caller judges the present one. A bracket takes about five calls, most of which need the answer to the
- * last. One token at a time would spend its time waiting for the network, and on a busy host for the turn of each thread.
+ * Prefetches the evidence for the next tokens while the caller judges the current token. A bracket takes about five calls, and most calls
+ * depend on the previous reply. Handling one token at a time would mostly wait for the network, and on a busy host for the scheduler.
  */
 
 import { concat, hexOf } from '#base/bytes.js';

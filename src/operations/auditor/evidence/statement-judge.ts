@@ -1,4 +1,4 @@
-/** Answers for tokens from the coverage statements in a cluster's log. That takes two calls for a day, where a bracket takes five for a token. */
+/** Judges tokens by the coverage statements in a cluster's log. That takes two calls for a day, where a bracket takes five for a token. */
 
 import { isYes } from '#evidence/answer/answer.js';
 import type { Verdict } from '#evidence/answer/token-verdict.js';

@@ -1,4 +1,4 @@
-/** Draws the dossier's system diagram from the daily reports, so that a copy of the log gives the same diagram as a running cluster. */
+/** Draws the system diagram of the accreditation dossier from the daily reports, so that a copy of the log and a running cluster give the same diagram. */
 
 import type { Language } from '#base/language.js';
 import { dateOf } from '#reporting/compliance/core/finding.js';

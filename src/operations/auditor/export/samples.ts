@@ -1,4 +1,4 @@
-/** Prints one subscriber's newest audit certificate and newest monthly report, which the criteria name as evidence, for the dossier. */
+/** Prints the samples that the accreditation criteria ask for in the dossier: one subscriber's newest audit certificate and monthly report. */
 
 import { fromHex } from '#base/bytes.js';
 import type { Language } from '#base/language.js';

@@ -1,6 +1,6 @@
 /**
- * Exports the folder for an examiner: the dossier as pages, each record that it cites with its proof, the documents and the samples
- * (docs/reference/formats.md). The manifest is written last, so that an unfinished folder does not verify.
+ * Exports the folder for an accreditation examiner: the dossier as pages, each record that it cites with its proof, the documents and the
+ * samples (docs/reference/formats.md). The manifest is written last, so that an unfinished folder does not verify.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

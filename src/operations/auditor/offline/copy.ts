@@ -1,4 +1,4 @@
-/** Finding a data directory, and making the private copy on which its databases are opened. */
+/** Finds a node's data directory, and makes the private copy on which an offline verification opens the databases. */
 
 import { closeSync, cpSync, linkSync, mkdirSync, openSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What the verification of a data directory or a backup reports, also of one that cannot be opened. */
+/** The report of an offline verification of a data directory or a backup, including the report for a directory that cannot be opened. */
 
 import { join } from 'node:path';
 import { StoreError, type StoreErrorCode } from '#node/store/index.js';

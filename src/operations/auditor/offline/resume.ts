@@ -1,4 +1,4 @@
-/** Where the verification of a directory continues with `--state`, and at which checkpoints it saves the state. */
+/** Decides where `audit verify --state` resumes in a data directory, and at which checkpoints the verification saves its progress. */
 
 import { LedgerError } from '#audit/errors.js';
 import { Ledger } from '#audit/ledger.js';

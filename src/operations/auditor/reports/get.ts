@@ -1,4 +1,4 @@
-/** Gets one report as a file: staff derive it from the log, and a subscriber's people fetch it with its receipt. */
+/** Gets one report as a file. For the TAA's staff the report is derived from the log; a subscriber's users fetch the report with its receipt. */
 
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { decodeReport, reportHash } from '#reporting/reports/core/format.js';

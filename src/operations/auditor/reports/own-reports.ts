@@ -1,6 +1,4 @@
-/**
- * Fetches reports for a subscriber's people. They cannot derive one from the log, so a node sends the file with the receipt that signs it.
- */
+/** Fetches reports for a subscriber's users, who cannot derive a report from the log. A node sends the file with a receipt that authenticates it. */
 
 import { decodeDetails } from '#state-machine/subscribers/details.js';
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -2,7 +2,7 @@
  * The file of `audit verify --state`: the line `taa-verify-state 1`, a CBOR map, and the SHA-256 of both, which detects accidental damage.
  * Whoever can write the file can make the verifier skip anything, so the auditor keeps it like the genesis.
  *
- * Every version of the program can read the map and its checkpoint. Only the one that wrote it uses the rest.
+ * Every version of the program can read the map and its checkpoint. Only the version that wrote the file uses the rest.
  */
 
 import { createHash } from 'node:crypto';

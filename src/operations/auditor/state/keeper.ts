@@ -1,10 +1,10 @@
 /**
- * Decides whether a verification may continue from a saved state, and saves new ones. Invariants:
+ * Decides whether a verification may continue from the progress that `audit verify --state` saved (a *state*), and saves new states. Invariants:
  *
  * - A state covers only leaves that passed every check and that a verified checkpoint contains.
  * - A run continues only if consistency proofs show that the log contains the state, and that the state contains every earlier tree head
  *   that would have been compared on the way. Otherwise the whole log is read, which gives the findings of a run without a state.
- * - A state whose checkpoint the log does not contain is never replaced, because it is the proof.
+ * - A state whose checkpoint the log does not contain is never replaced, because that state proves a rollback or a fork.
  */
 
 import { TreeEdge } from '#audit/tree.js';

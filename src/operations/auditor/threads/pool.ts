@@ -1,6 +1,6 @@
 /**
  * Worker threads that verify signatures and certificates ahead of the main thread, which checks the records in their order. The pool only
- * saves time: whatever it does not answer with a success, because it is wrong or because a worker failed, the main thread verifies itself.
+ * saves time: if a signature is wrong or a worker fails, the main thread repeats the verification itself.
  */
 
 import { availableParallelism } from 'node:os';

@@ -1,7 +1,7 @@
 /**
  * Streams the log as it grows.
  *
- * Invariant: every record arrives once and in order. A silent stream means that nothing was recorded, or the reader is warned.
+ * Invariant: every record arrives once and in order. If the stream is silent for any reason other than a lack of new records, the caller is warned.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Everything that the commands of a site do with the node's files. Arguments and results must survive a structured clone. */
+/** The operations on a node's files that the installer runs under the node's account. Arguments and results must survive a structured clone. */
 
 import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';

@@ -1,10 +1,10 @@
 /**
- * Lays an off-site access out below a directory of its own, in which each file has the path that it had on its machine. restic then uses
- * these files and no others, so that a safe can be tried, and so that two safes never meet.
+ * Writes the off-site credentials from a safe (a node's offline recovery copy) below a separate directory, each file under its original path.
+ * restic then uses only these files, so that a safe can be tested, and the credentials of two safes never mix.
  *
  *    ROOT/etc/taad-offsite/ca.crt    a file that a variable names
  *    ROOT/var/lib/taad/.ssh/         the account's files for ssh
- *    ROOT/bin/ssh, ROOT/ssh_config   lead ssh there. It ignores HOME, and restic has no variable for its options
+ *    ROOT/bin/ssh, ROOT/ssh_config   point ssh at those files, because ssh ignores HOME and restic has no variable for ssh options
  */
 
 import { isUtf8 } from 'node:buffer';

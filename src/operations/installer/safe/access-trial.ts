@@ -1,4 +1,4 @@
-/** Opens the off-site repository with nothing but what a safe holds. A trial takes no lock, and changes nothing in the repository. */
+/** Tests that the credentials in a safe (./format.ts) suffice to open the off-site repository. The test takes no lock and changes nothing there. */
 
 import { accessSync, constants, existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** Gathers what goes into the safe, under the node's account. */
+/** Gathers the keys and settings for a node's offline recovery copy, the *safe* (./format.ts). Runs under the node's account. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Writes a node's folder on the medium for the safe. Each file is replaced atomically and under the passphrase that the folder had, so an
- * interruption leaves an earlier safe usable. The node learns of the copy only after it was read back, because that record is for ever.
+ * Writes a node's offline recovery copy, the *safe* (./format.ts), to a removable medium. Each file is replaced atomically and keeps the folder's
+ * passphrase, so an interruption leaves an earlier safe usable. The node records the copy only after it was read back, because that record is permanent.
  */
 
 import { accessSync, constants, existsSync, readdirSync, realpathSync, statfsSync, statSync } from 'node:fs';

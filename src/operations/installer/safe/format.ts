@@ -1,10 +1,10 @@
 /**
- * A node's folder on the medium for the safe:
+ * The format of a *safe*: the folder, kept offline on a removable medium, from which a lost node is rebuilt.
  *
  *    keys/NODE/   its keys, as in a backup (src/node/runtime/backup/keys.ts), so that `taactl recovery sign` reads both
  *    genesis
  *    site.enc     all else that the node needs: CBOR, compressed for gzip's checksum, and encrypted like the keys
- *    SHA256SUMS   tells damage from a wrong passphrase
+ *    SHA256SUMS   distinguishes damage from a wrong passphrase
  *
  * Up to release 0.7.0, the folder was a backup with keys, and people put taad.yaml beside it. Such a folder is read too.
  */

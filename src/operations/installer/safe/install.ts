@@ -1,4 +1,4 @@
-/** Makes a node's directory from its safe. The keys get a new passphrase, so that the passphrase of the safe does not stay on the machine. */
+/** Rebuilds a node's directory from its safe (./format.ts). The keys get a new passphrase, so that the safe's passphrase stays off the machine. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The passphrase of a safe, which people keep on a stick or on paper, and type again years later. */
+/** The passphrase of a node's offline recovery copy (the *safe*), which people keep on a USB stick or on paper, and type again years later. */
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';

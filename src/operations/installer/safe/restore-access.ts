@@ -1,7 +1,7 @@
 /**
- * Installs the access to the repositories of a lost node. The guides fetch `latest` through the one file `paths.restore`, so that file must
- * open the repository with the backup. That is not always the last one: the survivor of a recovery enters its new repository into the safe,
- * and leaves it empty until another site has fetched the history from the old one.
+ * Installs the credentials for a lost node's off-site repositories. The guides restore restic's `latest` snapshot through the single file `paths.restore`,
+ * so that file must open the repository that holds the backup. The newest repository may not: the survivor of a recovery adds its new repository to the
+ * safe (./format.ts), but leaves that repository empty until another site has fetched the history from the old repository.
  */
 
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The restore drill's test of a safe: unpacks it as `taad unpack-safe` does, opens the result as a node would, and opens its repository. */
+/** Tests a safe (./format.ts) for the restore drill: unpacks it like `taad unpack-safe`, then opens the node's files and the off-site repository. */
 
 import { join } from 'node:path';
 import { hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** `taad unpack-safe`: makes an empty machine the site of a lost node, up to the point at which `taad restore` takes over. */
+/** `taad unpack-safe`: sets up an empty machine from a lost node's offline recovery copy, up to the point at which `taad restore` takes over. */
 
 import { SiteError } from '../errors.js';
 import { prepareHost, requirePackages } from '../host-setup.js';

@@ -1,4 +1,4 @@
-/** Tells a node that is down from one that is cut off from its peers, or only from the person who asks. */
+/** Diagnoses why a node does not answer: the node is down, is cut off from its peers, or is unreachable only from the operator's machine. */
 
 import { isFailedHandshake, transportTextOf } from '#platform/wire/rpc-error.js';
 import type { Absence } from '#reporting/diagnosis/absences.js';

@@ -1,7 +1,7 @@
 /**
- * The file of `taactl doctor --bundle`, for somebody who helps from afar. It is built from an allow-list, so that a field which a later
- * release adds stays out until somebody has judged it. No sentence of a node is on the list: those may quote subscribers, devices and URLs.
- * The only texts are codes, versions, and the names of the cluster, its nodes, sites and time sources.
+ * Builds the file of `taactl doctor --bundle`, for remote support. It is built from an allow-list, so that a field which a later release adds
+ * stays out until somebody has judged it. The nodes' messages are not on the list, because they may quote subscribers, devices and URLs. The
+ * only texts are codes, versions, and the names of the cluster, its nodes, sites and time sources.
  */
 
 import { withProtoChecks, type NodeAnswer } from '../../cluster-client/answers.js';

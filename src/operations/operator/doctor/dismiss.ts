@@ -1,4 +1,4 @@
-/** Ends findings that wait for a person. Each node holds its own findings, so every node is asked. */
+/** Dismisses findings that stay until a person has acknowledged them. Each node holds its own findings, so every node is asked. */
 
 import type { Connection } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';

@@ -1,4 +1,4 @@
-/** Joins the causes that have the same title, so that a fault of three nodes is told once, with one remedy. */
+/** Merges the messages of `taactl doctor` that have the same title, so that a fault of three nodes is reported once, with one remedy. */
 
 import type { FindingGroup } from '#reporting/diagnosis/finding-group.js';
 import type { Cause } from './folding.js';

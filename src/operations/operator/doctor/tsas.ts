@@ -1,6 +1,6 @@
 /**
- * Answers the first question of `taactl doctor`: are the TSAs served, and could each site take them over? The nodes report a loss of
- * service only after half a minute, so this file applies their rule to the listed leases as soon as no TSA may issue.
+ * Answers the first question of `taactl doctor`: are the TSAs served, and could each site take them over? The nodes report a loss of service
+ * only after half a minute, so this file applies the same rule to the devices' leases, and reports the loss as soon as no TSA may issue.
  */
 
 import { isLeader } from '../../cluster-client/answers.js';

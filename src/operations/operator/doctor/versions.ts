@@ -1,4 +1,4 @@
-/** The findings about the programs that the nodes run. Nodes and `taactl` work with those of the release before, and with no older ones. */
+/** The findings about the nodes' software releases. Nodes and `taactl` are compatible with the previous release, but not with older releases. */
 
 import { isOlder } from '#base/node-version/check.js';
 import { areas } from '#reporting/diagnosis/declaration.js';

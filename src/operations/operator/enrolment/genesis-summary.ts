@@ -1,4 +1,4 @@
-/** Whom a genesis empowers: what its makers and signers must see, because a genesis can never be changed. */
+/** Summarises whom a genesis gives authority. Its makers and signers must see this summary, because a genesis can never be changed. */
 
 import { posixLabel } from '#base/calendar.js';
 import { parseCertificate } from '#base/x509.js';

@@ -1,4 +1,4 @@
-/** The last step when a node or a person joins: checks the certificate authority's answer against the own keys, and installs it. */
+/** The last step when a node or a person joins: checks the certificate authority's enrolment file against the local keys, and installs the file. */
 
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';

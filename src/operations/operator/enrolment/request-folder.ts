@@ -1,4 +1,4 @@
-/** Reads the requests that were collected in a folder for the certificate authority. They have come by e-mail and on USB sticks. */
+/** Reads the certificate requests in a folder, for the certificate authority. The files arrive by e-mail and on USB sticks. */
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The orders for people who sign with a card and connect with a key file. */
+/** Builds the orders for people who sign orders with a smart card and connect to the cluster with a key file. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { equalBytes } from '#base/bytes.js';

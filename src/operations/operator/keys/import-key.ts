@@ -1,4 +1,4 @@
-/** Imports a key file into a token for `taactl key import`. */
+/** Imports a key file into a PKCS#11 token for `taactl key import`. */
 
 import { basename } from 'node:path';
 import { importSigner, moveToToken, type StoredKey } from '#platform/pki/signers/index.js';

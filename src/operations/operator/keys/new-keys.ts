@@ -1,4 +1,4 @@
-/** The keys that a command of the certificate authority makes: each in a file, or on a token with a key reference as its file. */
+/** Generates the keys for the certificate authority's commands: each key in a file, or on a PKCS#11 token with a file that refers to the key. */
 
 import { generateKey, softwareSigner, type KeyKind, type SynchronousSigner } from '#platform/pki/signer.js';
 import { keyReference } from '#platform/pki/signers/index.js';

@@ -1,6 +1,6 @@
 /**
- * Explains what the next membership change waits for. A checkpoint must first attest the last change; until then the newest checkpoint
- * names the former members, which after a recovery must never run again.
+ * Explains what the next membership change waits for. A published checkpoint must first cover the previous change. Until then the newest
+ * checkpoint names the former members, and after a recovery those members must never run again.
  */
 
 import { bestView, isLeader, type StatusAnswer } from '../../cluster-client/answers.js';

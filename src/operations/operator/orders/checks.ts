@@ -1,6 +1,6 @@
 /**
- * Checks what an order would stop. The order's own command does so first; an approver checks again, perhaps days later, because the
- * approval either carries the order out or has it refused for good.
+ * Checks whether an order would interrupt any service. The command that proposes the order checks first. The approver's command checks again,
+ * perhaps days later, because an approval is final: the cluster either carries the order out or refuses it permanently.
  */
 
 import type { Order } from '#state-machine/orders/index.js';

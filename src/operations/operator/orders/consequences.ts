@@ -1,4 +1,4 @@
-/** What may follow from an order that restricts a TSA or concerns a key. The sentences are fixed, so that they cost an urgent order no call. */
+/** Warnings about the effects of an order that restricts a TSA or concerns a key. The texts are fixed, so an urgent order waits for no extra call. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';

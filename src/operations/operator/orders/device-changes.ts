@@ -1,4 +1,4 @@
-/** What an order about a device would change, each value before and after. */
+/** Lists the values that an order about a device would change, before and after. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { equalBytes, hexOf } from '#base/bytes.js';

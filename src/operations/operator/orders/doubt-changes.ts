@@ -1,4 +1,4 @@
-/** Doubts in sentences, and what an order would change about them. */
+/** Describes doubts in sentences, and lists the changes that an order would make to them. */
 
 import { causeCodeOf, causeTitle } from '#state-machine/concerns/titles.js';
 import type { Order } from '#state-machine/orders/index.js';

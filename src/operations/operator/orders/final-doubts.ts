@@ -1,4 +1,4 @@
-/** What a new doubt does in a closed cluster, which accepts no order that could correct or withdraw it. */
+/** Warns the signer of an order that would cause a doubt in a closed cluster, where no later order can correct or withdraw the doubt. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';

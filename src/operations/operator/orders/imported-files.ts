@@ -1,6 +1,6 @@
 /**
- * Reads files that go into the log before anything is signed, by the rules of the cluster's state machine version, so that the output shows
- * what every node will record.
+ * Parses the files that an order imports into the log, before the order is signed. The parsing follows the cluster's state machine version, so
+ * that the output shows what every node will record.
  */
 
 import { fileRulesOf, maxBodyOf, MAX_BODY } from '#state-machine/file-rules.js';

@@ -1,4 +1,4 @@
-/** What an order about leap seconds would do to the clocks of the nodes. */
+/** Checks how an order about leap seconds would affect the clocks of the nodes. */
 
 import { posixLabel } from '#base/calendar.js';
 import { monthEndsBetween } from '#base/time/leap-renewal.js';

@@ -1,5 +1,5 @@
 /**
- * Tells a person who repeats a restriction that an order to lift it still waits, and how to end that order.
+ * Warns a person who repeats a restriction, such as a stop, that an order to lift the restriction awaits approval, and says how to reject that order.
  *
  * For example, tsa-1 is stopped, and its release waits for a second signature. A security officer finds a new cause, and stops tsa-1 again.
  * The cluster refuses the second stop, because tsa-1 is stopped already, and a refused order ends no waiting order. Unless somebody rejects

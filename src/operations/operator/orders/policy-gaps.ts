@@ -1,4 +1,4 @@
-/** Checks what a policy would stop before it is signed. The cluster itself accepts every policy that is self-consistent. */
+/** Checks, before a new policy is signed, whether that policy would interrupt any service. The cluster itself accepts every self-consistent policy. */
 
 import { max } from '#base/time/arithmetic.js';
 import type { AuditPolicy } from '#state-machine/model.js';

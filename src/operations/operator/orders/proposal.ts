@@ -1,5 +1,5 @@
 /**
- * Reads an order that waits for signatures from the log. A node could show a different order, so it is not trusted: the proposer's
+ * Reads from the log an order that waits for signatures. A node could show a different order, so the node is not trusted: the proposer's
  * signature is verified, and an approver signs the hash of the statement that was shown.
  */
 

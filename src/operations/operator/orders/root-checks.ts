@@ -1,4 +1,4 @@
-/** Checks around distrusted roots that apply cannot make, because the replicated state knows the keys of TLS but not its certificates. */
+/** Checks orders against distrusted root certificates. The state machine cannot, because it knows the TLS keys but not their certificates. */
 
 import { equalBytes } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** Whom an order is about, by the names that people know. The order itself has only a device's opaque id. */
+/** Finds the human-readable names for the target of an order. The order itself has only a device's opaque id. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import type { Connection } from '../../cluster-client/connection.js';

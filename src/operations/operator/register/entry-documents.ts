@@ -1,4 +1,4 @@
-/** The documents that an order about an entry names, and how they reach the nodes. */
+/** Prepares the documents that an order about a register entry names, and uploads them to the nodes. */
 
 import type { Document, DocumentMaker } from '../../cluster-client/documents.js';
 import { MAX_FILES } from '#state-machine/register/entry.js';

@@ -1,7 +1,4 @@
-/**
- * Resolves typed names of sites, people and subscribers to those that the cluster knows. An entry under a misspelt name would never be
- * found.
- */
+/** Resolves typed names of sites, people and subscribers to those that the cluster knows. A register entry under a misspelt name would never be found. */
 
 import {
   UNREGISTERED_PERSON,

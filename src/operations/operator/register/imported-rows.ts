@@ -1,6 +1,6 @@
 /**
- * Recognises the rows of a list that an earlier import has opened or proposed. Documents are salted with the key of the person who files
- * them, so only an import with the same key is recognised.
+ * Recognises the rows of an imported list for which an earlier import has already opened or proposed a register entry. Documents are salted
+ * with the key of the person who files them, so only an import with the same key is recognised.
  */
 
 import { hexOf } from '#base/bytes.js';

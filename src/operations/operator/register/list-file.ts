@@ -1,4 +1,4 @@
-/** Reads the rows of a list of entries from a table or from YAML. No content is silently ignored. */
+/** Reads the rows of a list of register entries from a table or from YAML. No content is silently ignored. */
 
 import { readTable, TableError, type TableRow } from '#platform/files/written-table.js';
 import { readYaml, YamlError } from '#platform/files/yaml-text.js';

@@ -1,6 +1,6 @@
 /**
- * Imports a list of entries. A faulty row stops the whole list, with an error that names the line. A list that is too long for one order
- * is divided among several, always at the same rows, so that repeating an interrupted import gives the remaining orders.
+ * Imports a list of register entries. A faulty row stops the whole list, with an error that names the line. A list that is too long for one
+ * order is divided among several, always at the same rows, so that repeating an interrupted import gives the remaining orders.
  */
 
 import { existsSync } from 'node:fs';

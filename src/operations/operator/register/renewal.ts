@@ -1,4 +1,4 @@
-/** Notes the next renewal of an evidence record in the register, as the due date of an entry. Lists, alarms and the compliance table follow it. */
+/** Records the next renewal of an evidence record as the due date of a register entry, which lists, alarms and the compliance table then use. */
 
 import { dayText } from '#platform/files/written-day.js';
 import { DAY_S } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The steps of an entry, read from the log: each record names the one before. */
+/** Reads the history of a register entry from the log. Each step is a record that refers to the previous step. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { taiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The files that travel to the root and back. They hold nothing but certificates, so the root need not trust who made them. */
+/** The files carried to the offline root CA and back for a renewal. They hold only certificates, so the CA need not trust who made the files. */
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Fetches the list of what ends or fills up. */
+/** Fetches the list for `taactl expiry`: the things that expire, such as certificates, and the caps that are filling up. */
 
 import { expiryKinds, type Expiry } from '#state-machine/expiry/expiry.js';
 import { warningsOf, type ExpiryWarning } from '#state-machine/expiry/texts.js';

@@ -1,4 +1,4 @@
-/** The visit to the offline root. It renews only what a root of the genesis has issued, with the same name, role, key and addresses. */
+/** Renews certificates at the offline root CA: only those that a root of the genesis issued, and with the same name, role, key and addresses. */
 
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The steps before and after the visit to the root: exporting what ends, and uploading what the root has signed. */
+/** The online steps of a renewal by the offline root CA: exports the certificates that expire soon, and uploads the renewed certificates. */
 
 import { commonOf } from '#state-machine/records/index.js';
 import { isTlsCertificate, type Expiry } from '#state-machine/expiry/expiry.js';

@@ -1,6 +1,6 @@
 /**
  * Holds a key ceremony, and writes its minutes. Each function checks all that it can before it touches a key, and can be repeated after a
- * failure or a crash. All throw CliError, and the errors of keys and tokens.
+ * failure or a crash. The functions throw CliError, and the errors of key files and PKCS#11 tokens.
  */
 
 import { spawnSync } from 'node:child_process';

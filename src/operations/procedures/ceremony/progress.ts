@@ -1,6 +1,6 @@
 /**
- * `OUT.pending`: what a ceremony has done that cannot be done again. Keys can be generated, moved or destroyed only once, so without this file a
- * mistyped name or a crash would leave them without minutes for ever. It is removed when the minutes are written.
+ * The file `OUT.pending`, which notes the irreversible steps that a key ceremony has taken. Keys can be generated, moved or destroyed only once, so
+ * without this file a mistyped name or a crash would leave them without minutes for ever. The file is removed when the minutes are written.
  */
 
 import { existsSync, readFileSync, rmSync } from 'node:fs';

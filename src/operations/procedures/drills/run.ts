@@ -1,4 +1,4 @@
-/** Runs a drill from the opening of its register entry to its closing, and keeps its protocol. */
+/** Runs a drill from the opening of its register entry to its closing, and keeps its transcript. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterAccess } from '../../cluster-client/connection.js';

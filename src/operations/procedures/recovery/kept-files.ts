@@ -1,4 +1,4 @@
-/** Sorts the files that people have kept of the lost period, and reads the reports from those that verify. */
+/** Sorts the evidence files that people have kept from the period that a recovery lost, and reads the fault reports from the files that verify. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Turns the reports that a recovery has lost into orders for the recovered cluster, and gives them. */
+/** Turns the reports of stolen keys and wrong clocks that a recovery has lost into orders, and submits the orders to the recovered cluster. */
 
 import { bodyOf } from '../../auditor/evidence/doubts-from-log.js';
 import { scanning, WHOLE_LOG } from '../../auditor/scanning.js';

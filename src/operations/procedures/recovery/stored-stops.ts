@@ -1,6 +1,6 @@
 /**
- * Finds lost stops in the stores that TSAs have handed in. A TSA that is offline reports nothing, and a stop leaves no receipt, so its file
- * `STOP` may be the only trace. Nobody has signed that file: it can keep a device out of `--all`, and nothing else.
+ * Finds the stops that a recovery has lost, in copies of the TSAs' local stores. A TSA that is offline reports nothing, and a stop leaves no receipt, so
+ * its file `STOP` may be the only trace. Nobody has signed that file: its only effect is that a release with `--all` skips the device.
  */
 
 import { dirname, resolve, sep } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * What the recovered cluster has, to be compared with the files that people have kept. It comes from the replicated state, because a
- * restored node has no index for hours, and may have no old records. The log is searched only if no node gives that state.
+ * Reads the facts that survived a recovery, for comparison with the evidence files that people have kept. The facts come from the replicated
+ * state, because a restored node has no index for hours, and may have no old records. The log is searched only if no node gives that state.
  */
 
 import type { CborMap } from '#base/cbor.js';
