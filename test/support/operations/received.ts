@@ -1,4 +1,4 @@
-/** What the cluster's client makes of the answers that a node's handlers give. The answers pass through protobuf, which adds the defaults. */
+/** Converts the replies of a node's handlers into the values that the cluster client returns. The replies pass through protobuf, which adds defaults. */
 
 import { decode } from '#operations/cluster-client/decode.js';
 import type { Client, Clock, Status } from '#operations/cluster-client/messages.js';

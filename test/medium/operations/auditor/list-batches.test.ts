@@ -1,4 +1,4 @@
-/** What a client makes of the answers to a search for many tokens. */
+/** Tests how `taactl` handles a node's replies to a batched search for the token lists of many tokens. */
 
 import test from 'ava';
 import { ListBatches } from '#operations/auditor/evidence/lists/list-batches.js';

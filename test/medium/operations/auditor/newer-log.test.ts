@@ -1,4 +1,4 @@
-/** A program that is older than a log neither accuses it nor vouches for it. */
+/** Tests that a log of a newer state machine version than the program knows is reported as not fully checked, rather than as damaged or sound. */
 
 import test from 'ava';
 import { Ledger } from '#audit/ledger.js';

@@ -1,4 +1,4 @@
-/** A stored log has no node that could name its standing times. */
+/** Tests that records which were written while cluster time was frozen are recognised in a stored log, where no node can be asked. */
 
 import test from 'ava';
 import { readStandingTimes } from '#operations/auditor/standing-time-finder.js';

@@ -1,4 +1,4 @@
-/** Several endpoints, one answer: what an operator is told when none of them could do what was asked. */
+/** Tests how a `Connection` chooses among several nodes, and which error the operator sees when no node can serve a call. */
 
 import { EventEmitter, once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';

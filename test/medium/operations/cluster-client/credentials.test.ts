@@ -1,4 +1,4 @@
-/** Certificates and keys as authorities send them and as people put them together. */
+/** Tests the loading of certificate and key files in the forms in which CAs send them and people assemble them. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

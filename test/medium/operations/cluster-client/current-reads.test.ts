@@ -1,4 +1,4 @@
-/** Which node answers a read, over real gRPC with nodes whose freshness the test sets. */
+/** Tests that reads prefer a node whose state is current. The tests use real gRPC, and control how current each node is. */
 
 import test, { type ExecutionContext } from 'ava';
 import { Connection } from '#operations/cluster-client/connection.js';

@@ -1,4 +1,4 @@
-/** The upload of many documents, against a node's limit of calls. */
+/** Tests that uploading many documents stays within a node's rate limit. */
 
 import test from 'ava';
 import type { Connection } from '#operations/cluster-client/connection.js';

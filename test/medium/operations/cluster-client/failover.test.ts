@@ -1,4 +1,4 @@
-/** Three endpoints in every order, of which one is a lost site that never answers. Real gRPC, with the default deadlines. */
+/** Tests failover among three endpoints in every order, when one endpoint never answers. Uses real gRPC and the default deadlines. */
 
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';

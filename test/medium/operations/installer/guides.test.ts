@@ -1,4 +1,4 @@
-/** Counts the commands that the guides make people type, on all machines together. test/sites/rehearsal.test.ts shows that they suffice. */
+/** Counts the commands that the installation guides make people type on all machines. test/sites/rehearsal.test.ts shows that the commands suffice. */
 
 import test from 'ava';
 import { blocksOf, commandsOf, guideText, section } from '../../../sites/support/guides.js';

@@ -1,6 +1,6 @@
 /**
- * The review after a recovery finds the same with an index, without one, and without the old records. The tests run in turn, because
- * together their handshakes would exceed the deadline of a call on a slow machine.
+ * Tests that the review after a recovery gives the same result with a history index, without an index, and without the old records. The tests
+ * run serially, because concurrent TLS handshakes would exceed the deadline of a call on a slow machine.
  */
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Sequences of publications from current and old states, and across recoveries. */
+/** Tests repeated publications of evidence files into one folder, from current and outdated states of the log, and across recoveries. */
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

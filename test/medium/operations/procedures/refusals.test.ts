@@ -1,4 +1,4 @@
-/** Procedures of `taactl` and `taad up` that must stop, with the code of each refusal. */
+/** Tests that procedures of `taactl` and `taad up` refuse unsuitable input, each with the expected error code. */
 
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';

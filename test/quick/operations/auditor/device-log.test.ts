@@ -1,4 +1,4 @@
-/** Where the search for a token starts if earlier searches have shown the device's records. */
+/** Tests that a search for a token's evidence starts at an equivalent position when it reuses the device's records from earlier searches. */
 
 import test from 'ava';
 import { deviceLog } from '#operations/auditor/evidence/device-log.js';

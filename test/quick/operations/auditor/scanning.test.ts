@@ -1,4 +1,4 @@
-/** A scan finds what an index would find. A scan that ends early never reports that nothing was found. */
+/** Tests that scanning a log finds the same records as the history index, and that an aborted scan never reports "nothing found". */
 
 import test from 'ava';
 import { encode } from '#base/cbor.js';

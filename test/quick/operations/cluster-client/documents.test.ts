@@ -1,4 +1,4 @@
-/** The upload of a document, on virtual time. */
+/** Tests the time limits of a document's upload to the cluster, with a virtual clock. */
 
 import { mock } from 'node:test';
 import test from 'ava';

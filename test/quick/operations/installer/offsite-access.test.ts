@@ -1,4 +1,4 @@
-/** What `taad up` makes of the file of --offsite before it changes anything. */
+/** Tests how `taad up` reads and checks the credentials file of `--offsite` before changing anything. */
 
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The ssh that restic gets for the access of a safe. test/slow/operations/installer/sftp.test.ts has the real programs. */
+/**
+ * Tests the ssh wrapper through which restic uses the off-site credentials from a node's offline recovery copy (its safe).
+ * test/slow/operations/installer/sftp.test.ts uses the real programs.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The files that people collect for the review after a recovery. */
+/** Tests how the review after a recovery finds receipts among the files that people have collected, such as copies of a TSA's store. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';

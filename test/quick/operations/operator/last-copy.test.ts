@@ -1,4 +1,4 @@
-/** Which orders would take out the last member that has all old records. */
+/** Tests the guard against orders that would remove the last member that holds all old records of the log. */
 
 import test from 'ava';
 import type { Connection } from '#operations/cluster-client/connection.js';

@@ -1,4 +1,4 @@
-/** A repository on a mount that forbids chown, as sshfs and NFS do. */
+/** Tests the off-site backup with a restic repository on a mount that forbids chown, as sshfs and NFS do. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

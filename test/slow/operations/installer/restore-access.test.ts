@@ -1,4 +1,4 @@
-/** Which repository of a safe the guides' `restore latest` reads, with real restic. */
+/** Tests, with the real restic, which off-site repository the guides' `restore latest` reads after `taad unpack-safe`. */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';

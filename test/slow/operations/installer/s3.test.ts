@@ -1,4 +1,4 @@
-/** The two recipes of backup.md for S3, with a real server. */
+/** Tests the two recipes of the guide backup.md for off-site backups to S3, with a real S3 server. */
 
 import { execFile } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** `taad up --no-start`, the safe and its unpacking, with the keys and the genesis of a production cluster. No node runs. */
+/** Tests `taad up --no-start`, and writing and unpacking a node's offline recovery copy (safe), with production keys and genesis. No node runs. */
 
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';

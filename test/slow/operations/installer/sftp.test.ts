@@ -1,4 +1,7 @@
-/** The safe and the off-site run with OpenSSH and rclone. test/sites/sftp.test.ts types the guide's recipe, under the real systemd. */
+/**
+ * Tests the off-site backup and a node's offline recovery copy (safe) with the real OpenSSH and rclone. test/sites/sftp.test.ts runs the
+ * guide's recipe under the real systemd.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** The oracle of the publication finds bugs that are planted in a copy of the build. */
+/** Plants bugs in a copy of the code that publishes evidence files, and tests that the oracle in test/support/operations/publication finds each. */
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

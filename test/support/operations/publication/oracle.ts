@@ -1,4 +1,4 @@
-/** Publishes into one folder from random states of a log, and judges each run by the folder before and after it. */
+/** A test oracle that publishes evidence files into one folder from random states of a log, and compares the folder before and after each run. */
 
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

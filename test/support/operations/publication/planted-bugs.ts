@@ -1,4 +1,4 @@
-/** Bugs of the publication that the oracle must find, each with the fault that it must name. */
+/** Bugs to plant in the code that publishes evidence files, each with the fault that ./oracle.ts must report. */
 
 import type { Alteration } from '../../cluster/builds/altered-build.js';
 

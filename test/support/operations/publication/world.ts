@@ -1,6 +1,6 @@
 /**
- * A TSA whose subscriber gives and withdraws its consents, in a log that can be read at any earlier state and recovered from one. The world
- * notes what it has ordered in each state, so that an oracle needs no help from the publishing code.
+ * A test fixture of a TSA whose subscriber gives and withdraws consents to publication. Its log can be read at, or recovered from, any earlier
+ * state. The fixture notes the orders given in each state, so that ./oracle.ts does not depend on the publishing code.
  */
 
 import type { ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** An auditor who reads the log sees whether each order had the signatures that the policy of that moment asked for. */
+/** Tests that the verification of a log checks each order for the signatures that the policy then in force required. */
 
 import test from 'ava';
 import { RecordChecks } from '#operations/auditor/checks/record-checks.js';

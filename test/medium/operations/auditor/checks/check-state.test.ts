@@ -1,4 +1,4 @@
-/** Checks that are saved and restored at any record go on as if they had never stopped. */
+/** Tests that the checks of a log can be saved and restored at any record (`audit verify --state`) without changing their findings. */
 
 import test from 'ava';
 import { isCheck, restoreChecks, saveChecks } from '#operations/auditor/checks/check-state.js';

@@ -1,4 +1,4 @@
-/** Doubts of earlier versions as the log shows them, the order that enters them, and what `taactl audit verify` finds wrong. */
+/** Tests how doubts from earlier state machine versions are found in the log and entered by order, and how `taactl audit verify` checks them. */
 
 import test from 'ava';
 import { doubtsFromLog } from '#operations/auditor/evidence/doubts-from-log.js';

@@ -1,4 +1,4 @@
-/** The rules that need no signature to break: whoever holds a quorum of log keys could write such records. */
+/** Tests that the verification of a log finds validly signed records that break the audit rules. A quorum of log keys could write such records. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'ava';

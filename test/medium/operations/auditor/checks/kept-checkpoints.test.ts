@@ -1,4 +1,4 @@
-/** What a checkpoint proves that an auditor kept, when the log of today tells another story. */
+/** Tests that a checkpoint which an auditor kept exposes a log whose records were later changed, reordered or replaced. */
 
 import test from 'ava';
 import { TreeEdge } from '#audit/tree.js';

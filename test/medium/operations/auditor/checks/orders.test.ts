@@ -1,4 +1,4 @@
-/** An auditor who reads the log asks the people themselves, by what they signed: nodes alone order nothing. */
+/** Tests that the verification of a log requires an authorised person's signature on each order, so that nodes alone cannot forge an order. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { Order } from '#state-machine/orders/index.js';

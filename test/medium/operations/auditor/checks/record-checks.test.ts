@@ -1,4 +1,4 @@
-/** What is asked of every record, and what not where others are missing. */
+/** Tests `RecordChecks`: the checks of every record in a log, and the checks that are skipped when records or detached bodies are missing. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

@@ -1,4 +1,4 @@
-/** The hourly lists answer a holder as the cluster does, whichever of the outside services that holder trusts. */
+/** Tests that the published hourly token lists give the same answers as the cluster, whichever outside time-stamping service the user trusts. */
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

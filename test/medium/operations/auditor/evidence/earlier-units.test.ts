@@ -1,4 +1,4 @@
-/** Staff, a subscriber and the reader of a backup get the same answers about the tokens of units that a TSA no longer has. */
+/** Tests that tokens of a TSA's former units get the same answers for the TAA's staff, for a subscriber, and from a backup. */
 
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Reads that use the history index give what a scan gives, whatever state the index is in. */
+/** Tests that reads through the history index return the same records as a scan of the log, in every state of the index. */
 
 import test from 'ava';
 import { encode } from '#base/cbor.js';

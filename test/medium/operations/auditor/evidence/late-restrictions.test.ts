@@ -1,4 +1,4 @@
-/** Restrictions of one device in a long log are found by what its measurements count, and none is missed. */
+/** Tests that the search for a device's late-recorded restrictions, such as stops, agrees with a full read of a long log, and reads little. */
 
 import test from 'ava';
 import { DeviceSearch } from '#operations/auditor/evidence/device-search.js';

@@ -1,4 +1,4 @@
-/** Evidence of an audit that no node remembers any more. */
+/** Tests that the receipt of an old audit is built from the log when the nodes' state no longer holds the audit. */
 
 import test from 'ava';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';

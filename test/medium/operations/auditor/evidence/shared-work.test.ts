@@ -1,4 +1,4 @@
-/** A check of many tokens does their shared work once. Each token still gets the files and the answer that it would get alone. */
+/** Tests that a check of many tokens does common work once, and that each token still gets the files and the answer that it would get alone. */
 
 import { mock } from 'node:test';
 import test from 'ava';

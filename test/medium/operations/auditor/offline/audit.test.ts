@@ -1,4 +1,4 @@
-/** Which directories are looked at, and what is said of the others. */
+/** Tests the offline verification of data directories that are hard to read, such as an unreadable copy or the directory of a running node. */
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';

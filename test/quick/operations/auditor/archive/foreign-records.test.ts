@@ -1,4 +1,4 @@
-/** Evidence records as other programs write them. Only a wrong hash or signature makes one damaged. */
+/** Tests the verification of evidence records that other programs wrote. Only a wrong hash or signature makes a record count as damaged. */
 
 import { hash, sign } from 'node:crypto';
 import test from 'ava';

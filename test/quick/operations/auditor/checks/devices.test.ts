@@ -1,4 +1,4 @@
-/** An auditor who reads the log asks the audited devices themselves, by what they signed. */
+/** Tests that the verification of a log checks the devices' own signatures on measurements and on acknowledgements of stops. */
 
 import test from 'ava';
 import { RecordChecks } from '#operations/auditor/checks/record-checks.js';

@@ -1,4 +1,4 @@
-/** An auditor who reads the log leaf by leaf comes to the same members as the cluster. */
+/** Tests that the verification of a log derives the same members from the records as the cluster has, and finds invalid membership changes. */
 
 import test from 'ava';
 import { RecordChecks } from '#operations/auditor/checks/record-checks.js';

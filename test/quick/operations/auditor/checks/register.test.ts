@@ -1,4 +1,4 @@
-/** What an auditor notices of the register: an entry or a step that is missing. */
+/** Tests that the verification of a log notices a missing register entry, or a missing step of an entry. */
 
 import test from 'ava';
 import { RegisterInLog } from '#operations/auditor/checks/register.js';

@@ -1,4 +1,4 @@
-/** A consensus log and a ledger are compared from where the log begins. */
+/** Tests that replaying a consensus log, from the genesis or from a published state snapshot, is checked against the ledger. */
 
 import test from 'ava';
 import type { RecordedState } from '#audit/kept-snapshot.js';

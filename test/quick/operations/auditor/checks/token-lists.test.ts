@@ -1,4 +1,4 @@
-/** What an auditor finds if a quorum lies about token lists, recording units, or the checks of a device. */
+/** Tests that the verification of a log finds records that a quorum falsified about token lists, recording units or a device's signed checks. */
 
 import test from 'ava';
 import { DevicesInLog } from '#operations/auditor/checks/devices.js';

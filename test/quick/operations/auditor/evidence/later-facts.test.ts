@@ -1,4 +1,4 @@
-/** Which of the later known corrections say something of a certificate. */
+/** Tests which later corrections of the timescale (Circular T, common view) are shown for an audit certificate. */
 
 import test from 'ava';
 import { correctionAppliesTo } from '#operations/auditor/evidence/later-facts.js';

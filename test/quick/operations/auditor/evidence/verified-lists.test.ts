@@ -1,4 +1,4 @@
-/** A check of many tokens verifies each checkpoint once, and still takes no list on a node's word. */
+/** Tests that a check of many tokens verifies each checkpoint only once, but still verifies the proof of every token list. */
 
 import test, { type ExecutionContext } from 'ava';
 import { verifiedListsFinder } from '#operations/auditor/evidence/lists/token-lists.js';

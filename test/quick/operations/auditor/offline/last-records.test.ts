@@ -1,4 +1,4 @@
-/** A node that was killed has committed more than it has written into its ledger. */
+/** Tests that the records which a killed node had committed, but not yet written to its ledger, are recreated from the consensus log. */
 
 import test from 'ava';
 import { Ledger } from '#audit/ledger.js';

@@ -1,4 +1,4 @@
-/** BouncyCastle accepts our evidence records, and we accept its. The time-stamps come from OpenSSL, under a root and an intermediate CA. */
+/** Tests that BouncyCastle and this program accept each other's evidence records. OpenSSL issues the time-stamps, under an intermediate CA. */
 
 import { execFileSync, spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

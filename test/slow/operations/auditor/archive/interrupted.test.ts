@@ -1,4 +1,4 @@
-/** An export that is killed, or that fills its volume, never looks complete, and continues. The small volume is a tmpfs, which needs root. */
+/** Tests that an archive export that is killed or fills its volume never looks complete, and can resume. The volume is a tmpfs, which needs root. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

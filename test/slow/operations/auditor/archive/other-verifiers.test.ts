@@ -1,4 +1,4 @@
-/** An archive needs nothing of this program: the Python verifier in it checks all of it, and Go's sumdb/tlog its tree. */
+/** Tests that an archive can be verified without this program: wholly by the bundled Python verifier, and its Merkle tree by Go's sumdb/tlog. */
 
 import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
