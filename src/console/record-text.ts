@@ -1,7 +1,7 @@
 /** Converts a log record to the form that the Log page describes in sentences, and renders those sentences as plain text for `taactl audit tail`. */
 
 import { viewRecord, type RecordJson } from '#operations/auditor/record-view.js';
-import { NO_STANDING_TIMES } from '#operations/operator/standing-times.js';
+import { NO_FROZEN_TIMES } from '#operations/operator/frozen-times.js';
 import { recordCatalogue } from '#state-machine/records.js';
 import { label } from './routes/instants.js';
 import { textOf } from './view/html.js';
@@ -29,7 +29,7 @@ function flatten(value: RecordJson, path: readonly string[]): readonly (readonly
   return [[path.join('.'), isHex ? `${text.slice(0, 32)}… (${text.length / 2} B)` : text]];
 }
 
-export function recordOf(leaf: number, bytes: Uint8Array, standing = NO_STANDING_TIMES): LogRecord {
+export function recordOf(leaf: number, bytes: Uint8Array, frozenTimes = NO_FROZEN_TIMES): LogRecord {
   const fields = Object.fromEntries(flatten(viewRecord(bytes) ?? {}, []));
   const { type = '', time = '0' } = fields;
   const recorded = /^[1-9]\d*$/.test(time) ? BigInt(time) : null;
@@ -38,7 +38,7 @@ export function recordOf(leaf: number, bytes: Uint8Array, standing = NO_STANDING
     type,
     says: catalogue.get(type)?.says.replace(CONTENTS_SUFFIX, '.') ?? '',
     time: recorded === null ? null : label(recorded),
-    ...(recorded !== null && standing.has(recorded) && { isStanding: true }),
+    ...(recorded !== null && frozenTimes.has(recorded) && { isFrozen: true }),
     fields,
   };
 }

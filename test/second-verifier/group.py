@@ -173,7 +173,7 @@ def _clearance(question: Question) -> tuple[str, str, str | None]:
 
 
 def _closed_since(acknowledgement: dict) -> int:
-    """Its record may bear a standing time."""
+    """Its record may bear a frozen time."""
     signed = cbor.decode(acknowledgement["statement"]).get("stoppedAt")
     return max(acknowledgement["time"], signed if type(signed) is int else 0)
 

@@ -65,7 +65,7 @@ export class SignerCheck {
     this.#recent = [];
     this.#sightings = [];
     this.#revision += 1;
-    for (const { token, seenAt } of earlier) this.#examine(token, seenAt);
+    for (const { token, seenAt } of earlier) this.#noteSigner(token, seenAt);
     return true;
   }
 
@@ -77,14 +77,14 @@ export class SignerCheck {
       signerId && this.#recent.find((one) => one.second === second && equalBytes(one.signerId, signerId));
     if (known) return known.verdict;
     const token = readToken(response);
-    const verdict = this.#examine('fault' in token ? null : token, now);
+    const verdict = this.#noteSigner('fault' in token ? null : token, now);
     // One damaged token says nothing about the next.
     if (signerId !== null && verdict !== 'unverifiable')
       this.#recent = [{ signerId, second, verdict }, ...this.#recent.slice(0, MAX_SIGHTINGS)];
     return verdict;
   }
 
-  #examine(token: TimeStampToken | null, now: TaiNs): SignerVerdict {
+  #noteSigner(token: TimeStampToken | null, now: TaiNs): SignerVerdict {
     const found = token === null ? UNVERIFIABLE : sightingOf(token, this.#units ?? [], this.#verifier);
     const isRoutine = found.verdict === 'registered' && found.certificate === null;
     const isNew = !isRoutine && !this.#sightings.some((one) => isSame(one, found));

@@ -56,7 +56,7 @@ export interface Disruption {
   /** Unit: TAI ns. */
   readonly time: bigint;
   /** Whether `time` is only a lower bound. */
-  readonly isStanding?: boolean;
+  readonly isFrozen?: boolean;
   readonly jumpNs: number | null;
 }
 
@@ -209,7 +209,7 @@ function disruptionConcerns(disruptions: readonly Disruption[]): readonly Concer
       kind: 'disrupted',
       nodes,
       last: label(last.time),
-      ...(last.isStanding === true && { isStanding: true }),
+      ...(last.isFrozen === true && { isFrozen: true }),
       jumpNs: jumps.length === 0 ? null : Math.max(...jumps),
     },
   ];

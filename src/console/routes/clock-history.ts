@@ -1,6 +1,6 @@
 /** Reads the clocks' history for a period: aggregates from the node, or individual comparisons if there are few. */
 
-import { fetchStandingTimes, type StandingTimes } from '#operations/operator/standing-times.js';
+import { fetchFrozenTimes, type FrozenTimes } from '#operations/operator/frozen-times.js';
 import { clockFactsOf, type ClockHistoryFact } from '#operations/auditor/clock-charts/history.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import type { RequestFields } from '../route.js';
@@ -59,10 +59,10 @@ export async function readClockHistory(
 
   const types = ['clockTransition', 'clockAnomaly', 'nodeStarted'];
   const facts = await Promise.all(types.map((type) => newest(type, chosen, MOST_EVENTS + 1)));
-  const standing = await fetchStandingTimes(connection);
+  const frozenTimes = await fetchFrozenTimes(connection);
   const events = facts
     .flat()
-    .flatMap((fact) => eventOf(fact, standing))
+    .flatMap((fact) => eventOf(fact, frozenTimes))
     .filter(isShown);
   return {
     period,
@@ -103,7 +103,7 @@ const recoveries = [
   'released',
 ];
 
-function eventOf(fact: ClockHistoryFact, standing: StandingTimes): readonly ClockEvent[] {
+function eventOf(fact: ClockHistoryFact, frozenTimes: FrozenTimes): readonly ClockEvent[] {
   const time = fact.time ?? fact.committed;
   if (time === null) return [];
   const when = {
@@ -111,7 +111,7 @@ function eventOf(fact: ClockHistoryFact, standing: StandingTimes): readonly Cloc
     node: fact.node,
     at: posixMs(time),
     label: label(time),
-    ...(standing.has(time) && { isStanding: true as const }),
+    ...(frozenTimes.has(time) && { isFrozen: true as const }),
   };
   switch (fact.kind) {
     case 'transition':

@@ -3,7 +3,7 @@
 import { doubtsOfAudit, instantOf, reasonOf, resultOf } from '#reporting/history/audit-row.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { listDoubts } from '#operations/cluster-client/doubts.js';
-import { fetchStandingTimes } from '#operations/operator/standing-times.js';
+import { fetchFrozenTimes } from '#operations/operator/frozen-times.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { commonOf } from '#state-machine/records/index.js';
 import { reportMessagesIn } from '#reporting/reports/rendering/messages.js';
@@ -84,7 +84,7 @@ export async function readDeviceHistory(
   };
 }
 
-/** The times of the device's stops between two leaves, oldest first. A stop with a standing time is left out, because it may have come after the lease. */
+/** The times of the device's stops between two leaves, oldest first. A stop with a frozen time is left out, because it may have come after the lease. */
 async function stopsBetween(
   connection: Connection,
   device: string,
@@ -100,8 +100,10 @@ async function stopsBetween(
     newest: true,
   });
   if (records.length === 0) return [];
-  const standing = await fetchStandingTimes(connection);
-  return records.map(({ leaf }) => commonOf(recordOf(leaf)).time ?? 0n).filter((time) => !standing.has(time));
+  const frozenTimes = await fetchFrozenTimes(connection);
+  return records
+    .map(({ leaf }) => commonOf(recordOf(leaf)).time ?? 0n)
+    .filter((time) => !frozenTimes.has(time));
 }
 
 type Slice = Grid & { readonly steps: readonly TrendStep[] };

@@ -2,7 +2,7 @@
 
 import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 import { proveLeaf } from '#operations/auditor/evidence/leaf-proof.js';
-import { fetchStandingTimes } from '#operations/operator/standing-times.js';
+import { fetchFrozenTimes } from '#operations/operator/frozen-times.js';
 import { toBase64 } from '#base/base64.js';
 import { bytesOf } from '#base/bytes.js';
 import { readSpan } from '#platform/files/written-instant.js';
@@ -73,7 +73,7 @@ async function find(connection: Connection, query: RequestFields<Filter & { end:
   const end = Math.min(size, query.number('end') || (await last()));
   // A node would read 0 as the end of the log.
   if (end === 0) return { records: [], older: 0, size };
-  const standing = await fetchStandingTimes(connection);
+  const frozenTimes = await fetchFrozenTimes(connection);
   const filter = {
     type: query.text('type'),
     device: query.text('device'),
@@ -85,7 +85,7 @@ async function find(connection: Connection, query: RequestFields<Filter & { end:
       await connection.call('FindEntries', { ...filter, end, count: PAGE, newest: true })
     ).value;
     return {
-      records: entries.map(({ index, leaf }) => recordOf(Number(index), leaf, standing)).reverse(),
+      records: entries.map(({ index, leaf }) => recordOf(Number(index), leaf, frozenTimes)).reverse(),
       older: Number(next),
       size,
     };
@@ -94,7 +94,7 @@ async function find(connection: Connection, query: RequestFields<Filter & { end:
   const records: LogRecord[] = [];
   const start = Math.max(0, end - PAGE);
   for await (const { index, leaf } of log.leaves(start, end))
-    records.unshift(recordOf(index, leaf, standing));
+    records.unshift(recordOf(index, leaf, frozenTimes));
   return { records, older: start, size };
 }
 
@@ -109,7 +109,7 @@ export const logPage = (genesis: Uint8Array | null): ConsolePage => ({
     jsonHandler(findRecords, (query, { connection }) => find(connection, query)),
     jsonHandler(oneRecord, async (query, { connection }) => {
       const bytes = await leafAt(connection, query.number('leaf'));
-      const record = recordOf(query.number('leaf'), bytes, await fetchStandingTimes(connection));
+      const record = recordOf(query.number('leaf'), bytes, await fetchFrozenTimes(connection));
       return { ...record, bytes: toBase64(bytes), years: catalogue.get(record.type)?.minimumYears ?? null };
     }),
     jsonHandler(proofOf, async (query, { connection }) => {

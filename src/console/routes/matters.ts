@@ -1,7 +1,7 @@
 /** Reads the restrictions, key compromises, doubts and open incidents that the pages list for a subscriber or for the whole cluster. */
 
 import { viewRecord, type RecordView } from '#operations/auditor/record-view.js';
-import { NO_STANDING_TIMES, type StandingTimes } from '#operations/operator/standing-times.js';
+import { NO_FROZEN_TIMES, type FrozenTimes } from '#operations/operator/frozen-times.js';
 import { causeCodeOf, concernTitle, DEVICE_STOP } from '#state-machine/concerns/titles.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -40,11 +40,11 @@ const labelOrNull = (tai: bigint | null): string | null => (tai === null || tai 
 function periodOf(
   since: bigint,
   until: bigint,
-  times: StandingTimes,
-): Pick<Matter, 'since' | 'until' | 'standing'> {
-  const standing = { since: since > 0n && times.has(since), until: until > 0n && times.has(until) };
+  times: FrozenTimes,
+): Pick<Matter, 'since' | 'until' | 'frozen'> {
+  const frozen = { since: since > 0n && times.has(since), until: until > 0n && times.has(until) };
   const period = { since: labelOrNull(since), until: labelOrNull(until) };
-  return standing.since || standing.until ? { ...period, standing } : period;
+  return frozen.since || frozen.until ? { ...period, frozen } : period;
 }
 
 /** The node lists a concern once for each device. A hold of a hundred devices is shown as one matter. @param now TAI ns */
@@ -52,11 +52,16 @@ export function mattersOfConcerns(
   concerns: readonly Concern[],
   names: DeviceNames,
   now: bigint,
-  standing: StandingTimes,
+  frozenTimes: FrozenTimes,
 ): readonly Matter[] {
   const matters = new Map<string, Matter>();
   for (const concern of concerns) {
-    const { devices, ...rest } = matterOfConcern(withStoppedDevice(concern, concerns), names, now, standing);
+    const { devices, ...rest } = matterOfConcern(
+      withStoppedDevice(concern, concerns),
+      names,
+      now,
+      frozenTimes,
+    );
     const key = JSON.stringify(rest);
     matters.set(key, { ...rest, devices: [...(matters.get(key)?.devices ?? []), ...devices] });
   }
@@ -88,7 +93,12 @@ const deviceStateByKind: Readonly<Partial<Record<string, AlertState>>> = {
   keySuspended: 'suspended',
 };
 
-function matterOfConcern(concern: Concern, names: DeviceNames, now: bigint, standing: StandingTimes): Matter {
+function matterOfConcern(
+  concern: Concern,
+  names: DeviceNames,
+  now: bigint,
+  frozenTimes: FrozenTimes,
+): Matter {
   const { kind, cause, number, device, node, site, reason, open, withdrawn } = concern;
   const since = concern.sinceTaiNs;
   return {
@@ -98,7 +108,7 @@ function matterOfConcern(concern: Concern, names: DeviceNames, now: bigint, stan
     about: [...new Set([node, site])].filter((name) => name !== ''),
     reason,
     // What is only planned has the times of its order, and of no record.
-    ...periodOf(since, concern.untilTaiNs, since > now ? NO_STANDING_TIMES : standing),
+    ...periodOf(since, concern.untilTaiNs, since > now ? NO_FROZEN_TIMES : frozenTimes),
     status: open ? 'open' : withdrawn ? 'withdrawn' : since > now ? 'planned' : 'ended',
     deviceState: deviceStateByKind[kind],
     stolenKeySigns: kind === 'doubt' ? signedByStolenKey[cause] : undefined,
@@ -137,7 +147,7 @@ export async function matterOfIncident(
   connection: Connection,
   incident: OpenIncident,
   names: DeviceNames,
-  standing = NO_STANDING_TIMES,
+  frozenTimes = NO_FROZEN_TIMES,
 ): Promise<Matter> {
   const { number, opened, title, since, sites, subscribers } = incident;
   const { cause, device, reason, stop } = await originOf(connection, opened);
@@ -149,9 +159,9 @@ export async function matterOfIncident(
     devices: named([device], names),
     about: [...sites, ...subscribers.filter((subscriber) => subscriber !== EVERYBODY)],
     reason,
-    ...periodOf(since ?? 0n, 0n, standing),
+    ...periodOf(since ?? 0n, 0n, frozenTimes),
     status: 'open',
-    release: released === null ? undefined : { at: label(released), isStanding: standing.has(released) },
+    release: released === null ? undefined : { at: label(released), isFrozen: frozenTimes.has(released) },
   };
 }
 

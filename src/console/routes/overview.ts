@@ -1,6 +1,6 @@
 /** The server side of the Overview page. */
 
-import { fetchStandingTimes, NO_STANDING_TIMES } from '#operations/operator/standing-times.js';
+import { fetchFrozenTimes, NO_FROZEN_TIMES } from '#operations/operator/frozen-times.js';
 import { clockFactsOf } from '#operations/auditor/clock-charts/history.js';
 import { listEntries } from '#operations/operator/register/entries.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
@@ -79,9 +79,10 @@ async function readSubscriberFacts(
         ? { ...concern, open: false }
         : concern,
     );
-  const standing = listed === null ? NO_STANDING_TIMES : await fetchStandingTimes(connection);
+  const frozenTimes = listed === null ? NO_FROZEN_TIMES : await fetchFrozenTimes(connection);
   return {
-    matters: concerns === undefined ? null : mattersOfConcerns(concerns, deviceNames(clients), now, standing),
+    matters:
+      concerns === undefined ? null : mattersOfConcerns(concerns, deviceNames(clients), now, frozenTimes),
     onlyDoubts: concerns?.every(({ kind, open }) => !open || kind === 'doubt') ?? false,
   };
 }
@@ -167,7 +168,7 @@ async function mattersOfIncidents(
   names: DeviceNames,
 ): Promise<Matters> {
   const newest: Matter[] = [];
-  const standing = open.length === 0 ? NO_STANDING_TIMES : await fetchStandingTimes(connection);
+  const frozenTimes = open.length === 0 ? NO_FROZEN_TIMES : await fetchFrozenTimes(connection);
   for (const entry of open.slice(-MOST_NAMED).reverse()) {
     const { number, openedLeaf, sinceTaiNs, sites, subscribers, texts } = entry;
     // Texts are files at the node, so only those that are shown are read.
@@ -182,7 +183,7 @@ async function mattersOfIncidents(
       sites,
       subscribers,
     };
-    newest.push(await matterOfIncident(connection, incident, names, standing));
+    newest.push(await matterOfIncident(connection, incident, names, frozenTimes));
   }
   return { count: open.length, newest };
 }
@@ -208,8 +209,8 @@ async function disruptionsOf(
       const isDisruption = (fact.to === 'disrupted' || fact.to === 'quarantined') && fact.from !== fact.to;
       return isDisruption ? [{ node: fact.node, time, jumpNs: jumpIn(fact.detail) }] : [];
     });
-  const standing = disruptions.length === 0 ? NO_STANDING_TIMES : await fetchStandingTimes(connection);
-  return disruptions.map((one) => ({ ...one, isStanding: standing.has(one.time) }));
+  const frozenTimes = disruptions.length === 0 ? NO_FROZEN_TIMES : await fetchFrozenTimes(connection);
+  return disruptions.map((one) => ({ ...one, isFrozen: frozenTimes.has(one.time) }));
 }
 
 function completenessOf(doubts: DoubtsOfNode | null): StaffOverviewFacts['doubts']['known'] {

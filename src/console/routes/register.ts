@@ -1,6 +1,6 @@
 /** The console's page for the register and compliance. It shows and signs the same as `taactl approval`, `register` and `compliance`. */
 
-import { fetchStandingTimes, NO_STANDING_TIMES } from '#operations/operator/standing-times.js';
+import { fetchFrozenTimes, NO_FROZEN_TIMES } from '#operations/operator/frozen-times.js';
 import { hexOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
 import type { CriterionFinding } from '#reporting/compliance/core/finding.js';
@@ -79,7 +79,7 @@ async function fetchOpenEntries(
         number,
         title,
         changed,
-        standing: status,
+        status,
         kind: { en, ja },
         lacks: unmetDemandsOf(entry),
         incident: incidents.get(number) ?? null,
@@ -91,7 +91,7 @@ async function fetchOpenEntries(
       },
     ];
   });
-  const rank = ({ standing }: api.Entry): number => api.statuses.indexOf(standing);
+  const rank = ({ status: entryStatus }: api.Entry): number => api.statuses.indexOf(entryStatus);
   open.sort((a, b) => rank(a) - rank(b) || (a.next ?? '9999').localeCompare(b.next ?? '9999'));
   return { entries: open, laboratory: status.value.laboratory };
 }
@@ -105,11 +105,11 @@ async function fetchOpenIncidents(
   const names = deviceNames(
     open.length === 0 ? [] : (await connection.call('ListClients', {})).value.clients,
   );
-  const standing = open.length === 0 ? NO_STANDING_TIMES : await fetchStandingTimes(connection);
+  const frozenTimes = open.length === 0 ? NO_FROZEN_TIMES : await fetchFrozenTimes(connection);
   const incidents = new Map<number, api.Entry['incident']>();
   for (const entry of open)
     incidents.set(entry.number, {
-      ...(await matterOfIncident(connection, entry, names, standing)),
+      ...(await matterOfIncident(connection, entry, names, frozenTimes)),
       stage: entry.stage,
     });
   return incidents;

@@ -1,6 +1,6 @@
 /** The console's page of monthly reports and notices. Its files are those of `taactl report get`. */
 
-import { fetchStandingTimes } from '#operations/operator/standing-times.js';
+import { fetchFrozenTimes } from '#operations/operator/frozen-times.js';
 import { checkpointIn, fetchProvenLeaf } from '#operations/auditor/evidence/leaf-proof.js';
 import { languages } from '#state-machine/subscribers/details.js';
 import { bytesOf } from '#base/bytes.js';
@@ -51,7 +51,7 @@ async function reportsFor(connected: ClusterAccess): Promise<readonly Report[]> 
 async function noticesFor({ connection }: ClusterAccess, subscriber: string, language: string) {
   const sent = (await connection.call('ListNotices', { subscriber, count: NOTICES + 1 })).value.notices;
   const names = deviceNames((await connection.call('ListClients', {})).value.clients);
-  const standing = await fetchStandingTimes(connection);
+  const frozenTimes = await fetchFrozenTimes(connection);
   const notices: Notice[] = [];
   // The calls are sequential, because a node limits concurrent requests.
   for (const { notice, subscribers, timeTaiNs } of sent.slice(0, NOTICES)) {
@@ -64,7 +64,7 @@ async function noticesFor({ connection }: ClusterAccess, subscriber: string, lan
     notices.push({
       notice: Number(notice),
       time,
-      ...(standing.has(timeTaiNs) && { isStanding: true }),
+      ...(frozenTimes.has(timeTaiNs) && { isFrozen: true }),
       device,
       isAboutReport,
       subject,

@@ -28,9 +28,9 @@ export const time = (label: string): Tag =>
     h('span', { class: 'time muted' }, jstText(label)),
   );
 
-/** The time of a record. @param isStanding cluster time may have stood still, so that the record was made later */
-export function recordedTime(label: string, isStanding: boolean | undefined, language: Language): Tag {
-  if (isStanding !== true) return time(label);
+/** The time of a record. @param isFrozen cluster time may have stood still, so that the record was made later */
+export function recordedTime(label: string, isFrozen: boolean | undefined, language: Language): Tag {
+  if (isFrozen !== true) return time(label);
   return language === 'en' ? h('span', {}, 'not before ', time(label)) : h('span', {}, time(label), ' 以降');
 }
 

@@ -21,14 +21,14 @@ export interface Matter {
   /** Null: it has no end yet. */
   readonly until: string | null;
   /** Present if cluster time may have stood still at one of these times, which is then only a lower bound. */
-  readonly standing?: { readonly since: boolean; readonly until: boolean };
+  readonly frozen?: { readonly since: boolean; readonly until: boolean };
   readonly status: 'open' | 'planned' | 'ended' | 'withdrawn';
   /** The state in which it keeps its devices while it is open, such as `stopped` for a stop order. */
   readonly deviceState?: AlertState | undefined;
   /** For a doubt after a theft: what the stolen key signs. */
   readonly stolenKeySigns?: 'tokens' | 'audits' | undefined;
   /** For the incident of a TSA's stop, once that stop has been lifted. The incident stays open until somebody closes it. */
-  readonly release?: { readonly at: string; readonly isStanding: boolean } | undefined;
+  readonly release?: { readonly at: string; readonly isFrozen: boolean } | undefined;
 }
 
 const messages = bilingual({
@@ -38,7 +38,7 @@ const messages = bilingual({
     since: (since: Child): Child => ['From ', since],
     began: (when: Child): Child => ['Began ', when],
     ended: (when: Child): Child => [', ended ', when],
-    standing: ' (the TAA may have had no time)',
+    mayBeFrozen: ' (the TAA may have had no time)',
     unknown: 'an unknown time',
     reason: 'Reason: ',
     released: (when: Child): Child => ['Released ', when],
@@ -58,7 +58,7 @@ const messages = bilingual({
     since: (since) => [since, '～'],
     began: (when) => ['開始：', when],
     ended: (when) => ['、終了：', when],
-    standing: '（TAA に時刻がなかった可能性があります）',
+    mayBeFrozen: '（TAA に時刻がなかった可能性があります）',
     unknown: '開始時期不明',
     reason: '理由：',
     released: (when) => ['解除：', when],
@@ -80,11 +80,11 @@ export function matterTitle({ title, number }: Matter, language: Language): Chil
   return [untrustedText(title[language]), number !== null && messages[language].number(number)];
 }
 
-function matterPeriod({ since, until, standing }: Matter, language: Language): Child {
+function matterPeriod({ since, until, frozen }: Matter, language: Language): Child {
   const say = messages[language];
-  const from = since === null ? say.unknown : recordedTime(since, standing?.since, language);
-  const to = until === null ? null : recordedTime(until, standing?.until, language);
-  if (standing !== undefined) return [say.began(from), to !== null && say.ended(to), say.standing];
+  const from = since === null ? say.unknown : recordedTime(since, frozen?.since, language);
+  const to = until === null ? null : recordedTime(until, frozen?.until, language);
+  if (frozen !== undefined) return [say.began(from), to !== null && say.ended(to), say.mayBeFrozen];
   return to === null ? say.since(from) : say.period(from, to);
 }
 
@@ -104,7 +104,7 @@ export function matterFacts(matter: Matter, language: Language): Child {
     ],
     matterPeriod(matter, language),
     reason !== '' && [' · ', say.reason, untrustedText(reason)],
-    release !== undefined && [' · ', say.released(recordedTime(release.at, release.isStanding, language))],
+    release !== undefined && [' · ', say.released(recordedTime(release.at, release.isFrozen, language))],
   ];
 }
 

@@ -47,7 +47,7 @@ export function certifiedReason({ audit: { statement } }: JudgedCertificate, isA
 /** The answer with its reasons. A certificate needs no settlement, so only its doubts can be missing. */
 export function summariseCertificate(judged: JudgedCertificate): StepFacts {
   const { answer, doubts, leapTable } = judged;
-  const [doubt] = answer === 'inDoubt' ? doubts.standing : [];
+  const [doubt] = answer === 'inDoubt' ? doubts.inForce : [];
   // Only a token is confirmed or not, so what a certificate can become needs no mention.
   const missing = answer === 'provisional' ? withoutProspects(coveredReasons(judged)) : [];
   const reasons = [

@@ -27,8 +27,8 @@ export interface Findings {
   /** The date of the file; null without one. */
   readonly asOf: TaiNs | null;
   /** The doubts that apply, whatever `state` is. Proposed doubts come last. */
-  readonly standing: readonly Doubt[];
-  /** Those of `standing` that the caller read from the log, and that no doubts file proves. */
+  readonly inForce: readonly Doubt[];
+  /** Those of `inForce` that the caller read from the log, and that no doubts file proves. */
   readonly unproven: readonly Doubt[];
   /** Doubts that applied until people withdrew them or corrected their period. */
   readonly lifted: readonly Doubt[];
@@ -122,7 +122,7 @@ export function findingsOf(sources: DoubtSources, query: DoubtQuery, bound: Fres
   return {
     ...(file === null ? { state: 'missing' } : stateOf(file, bound, now)),
     asOf: file?.asOf ?? null,
-    standing: inForce,
+    inForce,
     unproven,
     lifted: liftedDoubtsAbout(proven, query),
     ...(tokenKey && inForce.some((doubt) => isAboutKey(doubt, tokenKey)) && { isSignerStolen: true }),

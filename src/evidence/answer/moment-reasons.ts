@@ -81,7 +81,7 @@ export function momentCause(judged: JudgedMoment): readonly Reason[] {
 
 /** The cause of the answer of one device. */
 export function deviceCause(judged: JudgedMoment): readonly Reason[] {
-  const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
+  const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.inForce : [];
   if (doubt !== undefined) return doubtReasons(doubt, judged.leapTable);
   if (judged.isOfOtherDevice) return otherDeviceCause(judged);
   const unproven = findUnprovenNo(judged);

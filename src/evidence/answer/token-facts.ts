@@ -165,7 +165,7 @@ function objectionsOfMoment(
   const counts = key !== null && (service === 'proven' || looksLikeOwnBracket) ? 'ifServed' : 'ownTaa';
   const notCleared = group.filter(({ state }) => state === 'notCleared');
   const failing = [judged, ...notCleared.flatMap((member) => member.judged ?? [])];
-  const doubts = failing.flatMap((one) => one.doubts.standing);
+  const doubts = failing.flatMap((one) => one.doubts.inForce);
   const isSuspected = mayBeForbidden === true || failing.some(({ unexplained }) => unexplained !== null);
   return [
     ...(answer === 'no' ? [objection('prohibition', counts)] : []),

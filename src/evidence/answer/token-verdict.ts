@@ -144,7 +144,7 @@ export function summariseMoment(judged: JudgedMoment | MomentRefusal): Verdict {
   const facts = factsOfMoment(judged);
   return {
     ...outcome,
-    ...(facts.key && theftAmong([...judged.stolenUnits, ...judged.doubts.standing], facts.key)),
+    ...(facts.key && theftAmong([...judged.stolenUnits, ...judged.doubts.inForce], facts.key)),
     facts,
     // An unrelated TSA must not be named as the maker of the token.
     tsa: isOfOtherDevice ? null : tsaNameIn(judged),

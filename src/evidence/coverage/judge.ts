@@ -291,7 +291,7 @@ function answerWithin(cover: Cover, query: Query): Outcome {
   const conclusion = conclude([recordAnswer({ record })], [], doubts, moment.latest, unit.withoutInterlock);
   const judged = { ...conclusion, ...ageOf(conclusion, query.now) };
   const basis = judged.covered ? basisWithin(cover) : null;
-  const [doubt] = doubts.standing;
+  const [doubt] = doubts.inForce;
   const leapTable = builtinLeapTable;
   const beside = wrongClockBeside(basis, [...group.values()].flat());
   const grounds = { ...judged, basis, record, leapTable, ...beside };
@@ -315,7 +315,7 @@ function answerWithin(cover: Cover, query: Query): Outcome {
 
 function factsWithin({ certificate }: Cover, record: RecordAnswer | null, doubts: Findings): TokenFacts {
   const key = sha256(certificate.spki);
-  const ofDoubts = objectionsOfDoubts(doubts.standing, key, 'ifServed', builtinLeapTable);
+  const ofDoubts = objectionsOfDoubts(doubts.inForce, key, 'ifServed', builtinLeapTable);
   return {
     ...noFacts,
     key,
@@ -332,10 +332,10 @@ function factsWithin({ certificate }: Cover, record: RecordAnswer | null, doubts
 }
 
 /** A bracket shows which node audited when, and so may show that a doubt about certificates does not concern the token. */
-const mayBeSparedByGapProof = ({ closed, standing }: Findings): boolean =>
+const mayBeSparedByGapProof = ({ closed, inForce }: Findings): boolean =>
   closed !== undefined &&
-  standing.length > 0 &&
-  standing.every(({ cause }) => cause !== 'wrongTime' && cause !== 'unitKey');
+  inForce.length > 0 &&
+  inForce.every(({ cause }) => cause !== 'wrongTime' && cause !== 'unitKey');
 
 function withAccuracy(outcome: Outcome, { unit }: Cover, { token, isAccuracyJudged }: Query): Outcome {
   const finding = judgeAccuracy(token.accuracy, unit.errorClass);
@@ -346,7 +346,7 @@ function withAccuracy(outcome: Outcome, { unit }: Cover, { token, isAccuracyJudg
 
 /** How strongly the findings speak against a yes. */
 function weighFindings(findings: Findings, { now }: Query): number {
-  if (findings.standing.length > 0) return findings.awaitsDecision ? 3 : 4;
+  if (findings.inForce.length > 0) return findings.awaitsDecision ? 3 : 4;
   if (now !== undefined && isOld(findings, now)) return 2;
   return Number(findings.state !== 'current');
 }

@@ -124,10 +124,13 @@ function outcomeOf({ judgement: { verdict }, tokenAudit }: MeasurementInLog): Au
 }
 
 /** Each record names the last failure and the last wrong signer before it, so these can be known by their numbers alone. */
-const outcomesByNumber = ({ passes, standings }: Evidence): ReadonlyMap<number, AbsentAudits['known']> =>
+const outcomesByNumber = ({
+  passes,
+  standings: deviceStates,
+}: Evidence): ReadonlyMap<number, AbsentAudits['known']> =>
   new Map<number, AbsentAudits['known']>([
     ...passes.map(({ tokenAudit }) => [tokenAudit?.lastWrongSigner ?? 0, 'wrongSigner'] as const),
-    ...standings.map(({ lastFailure }) => [lastFailure, 'failed'] as const),
+    ...deviceStates.map(({ lastFailure }) => [lastFailure, 'failed'] as const),
   ]);
 
 function absentAudits(

@@ -25,7 +25,7 @@ export interface DoubtSetAside {
 
 export function doubtsSetAside(asked: DeviceCase, judged: JudgedMoment): readonly DoubtSetAside[] {
   const { doubts, stolenUnits } = judged;
-  const shown = [...doubts.standing, ...doubts.lifted, ...stolenUnits];
+  const shown = [...doubts.inForce, ...doubts.lifted, ...stolenUnits];
   return doubtsOfDevice(asked)
     .filter((doubt) => !isWithdrawn(doubt) && !shown.includes(doubt))
     .flatMap((doubt) => {

@@ -106,7 +106,7 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
 
 /** What follows the answer in the first sentence. */
 function headlineCause(judged: JudgedMoment, reasons: readonly Reason[]): readonly Reason[] {
-  const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
+  const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.inForce : [];
   if (doubt !== undefined) return doubtReasons(doubt, judged.leapTable);
   const genuine = findReason(reasons, 'EVIDENCE_GENUINE');
   return genuine === undefined ? momentCause(judged) : [genuine];
@@ -154,7 +154,7 @@ function groundLines(judged: JudgedMoment, reader: Reader): readonly Line[] {
   if (judged.isOfOtherDevice) {
     const shown = parts.filter(({ field, answer }) => field === 'signer' || answer === 'notShown');
     return [
-      ...(own.doubts.standing.length > 0 ? doubtLines(own, reader) : []),
+      ...(own.doubts.inForce.length > 0 ? doubtLines(own, reader) : []),
       ...(shown.some(({ answer }) => answer === 'no') ? [otherDeviceLine] : []),
       ...shown.map((part) => partLine(part, own, reader)),
     ];
@@ -235,7 +235,7 @@ interface Headline {
 function describe(judged: Judged, headline: Headline, name: string | null): AnswerWords {
   const { answer, device, doubts, missing, knownAt, leapTable } = judged;
   const { formerAnswer = null, shown = answer } = headline;
-  const [doubt] = answer === 'inDoubt' ? doubts.standing : [];
+  const [doubt] = answer === 'inDoubt' ? doubts.inForce : [];
   const cause = asClauses(doubt ? doubtReasons(doubt, leapTable) : headline.cause, 'auditor');
   const title = missing.length > 0 && !isOutdated(judged.overdue) ? appendMissing(cause, judged) : cause;
   const further = [...headline.further, ...contradictionReasons(doubts.contradiction)];
@@ -286,7 +286,7 @@ function partLine(part: Part, judged: JudgedMoment, reader: Reader): Line {
       ? issuing.permitted && !issuing.settled
       : field === 'clock' && missing.includes(withoutInterlock ? 'settlement' : 'nextAudit');
   const [tone, word] =
-    answer === 'yes' && doubts.standing.length > 0
+    answer === 'yes' && doubts.inForce.length > 0
       ? (['doubt', bilingual('Only if the doubt is unfounded', '疑義が解消された場合に限り')] as const)
       : answers[answer === 'yes' && isOpen ? 'provisional' : answer];
   const { reason, remark = null, ...exact } = describePart(part, judged, reader);

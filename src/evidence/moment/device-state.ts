@@ -86,7 +86,7 @@ export function readStopAcknowledgement(record: CborMap): StopAcknowledgement | 
 }
 
 export interface DeviceStatesDuring {
-  /** The standing when the moment began, and the later ones within it. */
+  /** The device's state when the moment began, and the later ones within it. */
   readonly during: readonly DeviceStateRecord[];
   /** Records on both sides of the moment show that there were no others. */
   readonly isProven: boolean;
@@ -100,7 +100,7 @@ export interface DeviceStatesDuring {
 
 type Leaf = { readonly leaf: number } | null;
 
-/** @param standings in the order of the log @param around the audits before and after the moment */
+/** @param deviceStates in the order of the log @param around the audits before and after the moment */
 export function deviceStatesDuring(
   deviceStates: readonly DeviceStateRecord[],
   { before, after }: { readonly before: Leaf; readonly after: Leaf },

@@ -60,8 +60,8 @@ import { isServed } from './service.js';
 import { unitsIn } from './signer.js';
 
 export function judgeDevice(asked: DeviceCase): JudgedMoment {
-  const { evidence, standings } = asked;
-  const { facts, parts, around, relied, unexplained, isServed } = examineDevice(asked);
+  const { evidence, statesDuring } = asked;
+  const { facts, parts, around, relied, unexplained, isServed } = gatherDeviceFacts(asked);
   const conclusion = concludeFrom(facts, evidence.signedAt);
   const basis = conclusion.covered ? basisOf(asked, relied) : null;
   return {
@@ -75,11 +75,11 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
     ...parts,
     device: evidence.device,
     leapTable: leapTableOf(evidence.passes.map(({ bundle }) => bundle.statement)),
-    units: unitsIn(standings.during[0], evidence.units) ?? [],
+    units: unitsIn(statesDuring.during[0], evidence.units) ?? [],
     group: [],
     isServed,
-    partners: standings.group,
-    stolenUnits: stolenUnitsOf(asked).filter((doubt) => !facts.doubts.standing.includes(doubt)),
+    partners: statesDuring.group,
+    stolenUnits: stolenUnitsOf(asked).filter((doubt) => !facts.doubts.inForce.includes(doubt)),
   };
 }
 
@@ -93,13 +93,13 @@ interface Examination {
   readonly isServed: boolean;
 }
 
-export function examineDevice(asked: DeviceCase): Examination {
+export function gatherDeviceFacts(asked: DeviceCase): Examination {
   const audits = bestAudits(asked);
   const { around } = audits;
   const relied = reliedAudits(around, asked);
   const doubts = findingsAbout(asked, relied);
   // The records may show the cause of a doubt, such as a stolen key. Only a doubts file can say which period that cause affects.
-  const isExplained = doubts.state === 'current' || doubts.isStale === true || doubts.standing.length > 0;
+  const isExplained = doubts.state === 'current' || doubts.isStale === true || doubts.inForce.length > 0;
   const isOfOtherDevice = asked.isOfOtherDevice === true;
   const cause = isExplained || isOfOtherDevice ? null : doubtCauseOf(asked.evidence, around);
   const completeness = provenCompleteness(asked);
@@ -228,7 +228,7 @@ function missingEvidenceOf(
   const hasNext =
     around.after !== null || failure?.time != null || endsInLapse(asked.evidence, around, leased);
   const lacksSupplement =
-    (signer !== null && asked.standings.lacksChange) || mayHideDoubt(around, relied, asked);
+    (signer !== null && asked.statesDuring.lacksChange) || mayHideDoubt(around, relied, asked);
   const tokenAuditAfter = around.before?.tokenAudit == null ? null : (around.after?.measured ?? null);
   const lacksDoubts =
     issuing.settled === true && isOlderThan(findings, settlesAt(asked.moment, tokenAuditAfter));

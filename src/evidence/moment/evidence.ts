@@ -41,7 +41,7 @@ import type { InterlockReport } from '../interlock-report.js';
 import type { RecoveredBoundary } from '../members/membership-chain.js';
 import { decodeReceipt, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
 import { readRestriction, readRestrictionNumber, type Restriction } from './restriction.js';
-import { signedInstantIn, withLatestBeginnings } from './standing-time.js';
+import { signedInstantIn, withLatestBeginnings } from './frozen-time.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import type { TaiInterval, TaiNs } from '#base/time/types.js';
 import type { CheckpointLines } from '../log/checkpoint.js';
@@ -257,7 +257,7 @@ function assembleEvidence(files: readonly VerifiedFile[]): Evidence | EvidenceRe
     return refuse('SEQUENCE_GAP', 'the numbers of the audits jump, and no recovery lies between them');
   if (subjects.some((other) => other !== device))
     return refuse('OTHER_RECORDS', 'the bracket holds a record that is not about this device');
-  const standings = all.flatMap(({ index, record }) => readDeviceState(record, index) ?? []);
+  const deviceStates = all.flatMap(({ index, record }) => readDeviceState(record, index) ?? []);
   return {
     ok: true,
     device,
@@ -270,10 +270,10 @@ function assembleEvidence(files: readonly VerifiedFile[]): Evidence | EvidenceRe
     wrongSigners: measured.filter(({ tokenAudit }) => tokenAudit?.isWrongSigner === true),
     restrictions: withLatestBeginnings(restrictions, all, files),
     restrictionNumbers: records.flatMap(({ leaf }) => readRestrictionNumber(leaf)?.number ?? []),
-    standings,
+    standings: deviceStates,
     lapses: all.flatMap(({ record }) => readLapse(record) ?? []),
     acknowledgements: all.flatMap(({ record }) => acknowledgementIn(record) ?? []),
-    units: provenUnits(files, standings),
+    units: provenUnits(files, deviceStates),
   };
 }
 
@@ -288,7 +288,7 @@ function provenUnits(
     .filter(({ salt, body }) => named.has(hexOf(saltedHash(salt, body))));
 }
 
-/** Its record may bear a standing time, so the device counts as closed only from the time that it has signed, if that is later. */
+/** Its record may bear a frozen time, so the device counts as closed only from the time that it has signed, if that is later. */
 function acknowledgementIn(record: CborMap): StopAcknowledgement | null {
   const read = readStopAcknowledgement(record);
   return read && { ...read, time: max(read.time, signedInstantIn(record, 'stoppedAt') ?? read.time) };

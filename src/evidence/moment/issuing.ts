@@ -2,7 +2,7 @@
  * Decides whether the TSA was allowed to issue at a moment, which is one part of the answer about a token. The permission begins when an
  * audit is certified. It ends with the audit's lease, or earlier with a failed audit, a stop or a refused key. The permission is provisional
  * for two days, because a node that was cut off may record a stop that late. A *restriction*, such as a stop, ends the permission at its
- * recorded time, but proves a prohibition only from the latest time at which it can have begun (./standing-time.ts).
+ * recorded time, but proves a prohibition only from the latest time at which it can have begun (./frozen-time.ts).
  *
  * A confirmed token passed a gate that knew the time and held a lease. So the end of the lease or a failed audit counts against that token
  * only if it came before the whole moment. A stop counts in any part of the moment.
@@ -202,9 +202,13 @@ const lacksRestriction = (evidence: Evidence, audit: PassedAudit, after: PassedA
  * Whether the evidence has the record of every restriction after the audit, up to number `count`. One recorded late may have taken effect
  * early.
  */
-export function hasRestrictionsUpTo(count: number, evidence: Evidence, { standing }: PassedAudit): boolean {
-  if (standing === null) return false;
-  const isCounted = (number: number): boolean => number > standing.restrictions && number <= count;
+export function hasRestrictionsUpTo(
+  count: number,
+  evidence: Evidence,
+  { standing: history }: PassedAudit,
+): boolean {
+  if (history === null) return false;
+  const isCounted = (number: number): boolean => number > history.restrictions && number <= count;
   const given = new Set(evidence.restrictionNumbers.filter(isCounted));
-  return given.size >= count - standing.restrictions;
+  return given.size >= count - history.restrictions;
 }

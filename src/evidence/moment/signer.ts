@@ -65,7 +65,7 @@ export function unitsIn(
   return list === undefined ? null : certificatesOf(list);
 }
 
-/** @param standings null without an audit before the moment */
+/** @param deviceStates null without an audit before the moment */
 export function judgeSigner(
   token: TimeStampToken,
   deviceStates: DeviceStatesDuring | null,

@@ -10,7 +10,7 @@ import { isValidAt, type ForeignCertificate } from './certificate.js';
 import { isCurrent, type RevokedCertificate, type StampValidator } from './stamp.js';
 import { firstLasting, isCompromise } from './status.js';
 
-export type KeyStanding =
+export type KeyRevocationState =
   /** Somebody else may have the key, so the token's date says nothing. */
   | { readonly is: 'compromised'; readonly revoked: RevokedCertificate }
   /** At the token's date, every certificate of the key was revoked or not valid. */
@@ -25,16 +25,16 @@ export function judgeRegisteredKey(
   registered: readonly ForeignCertificate[],
   signedAt: PosixSeconds,
   now: PosixSeconds,
-): KeyStanding {
-  const standings = certificatesOfSameKey(validator, registered).map((certificate) => {
-    const { revocations, reports } = validator.standingOf(certificate);
+): KeyRevocationState {
+  const states = certificatesOfSameKey(validator, registered).map((certificate) => {
+    const { revocations, reports } = validator.revocationStateOf(certificate);
     const named = revocations.map((revocation) => ({ ...revocation, name: certificate.subjectName.label }));
     return { certificate, revocations: named, reports };
   });
-  const all = standings.flatMap(({ revocations }) => revocations).sort((a, b) => a.at - b.at);
+  const all = states.flatMap(({ revocations }) => revocations).sort((a, b) => a.at - b.at);
   const compromise = all.find(isCompromise);
   if (compromise !== undefined) return { is: 'compromised', revoked: compromise };
-  const remaining = standings.filter(
+  const remaining = states.filter(
     ({ certificate, revocations }) =>
       isValidAt(certificate, signedAt) && revocations.every(({ at }) => at > signedAt),
   );

@@ -18,7 +18,7 @@ const OCSP_SIGNING = '1.3.6.1.5.5.7.3.9';
 /** For how long a status without `nextUpdate` counts as current. Its issuer says that newer data can be had at any time. */
 const UNDATED_LIFE_S = 30 * 60;
 
-export interface Standing {
+export interface RevocationState {
   /** The earliest first, without the holds that have ended. */
   readonly revocations: readonly Revocation[];
   /** The statuses that would show any revocation, with or without one. */
@@ -61,18 +61,18 @@ export function findIssuers(
 }
 
 /** @param issuer has signed the certificate, and either leads to a root or comes from `findIssuers` */
-export function standingOf(
+export function revocationStateOf(
   certificate: ForeignCertificate,
   issuer: ForeignCertificate,
   data: ValidationData,
-): Standing {
+): RevocationState {
   const delegated = data.responses.flatMap((response) =>
     statusesByResponder(response, certificate, issuer, data),
   );
   return sumUp(certificate, [...statusesByIssuer(certificate, issuer, data), ...delegated]);
 }
 
-function sumUp({ notBefore, notAfter }: ForeignCertificate, statuses: readonly Status[]): Standing {
+function sumUp({ notBefore, notAfter }: ForeignCertificate, statuses: readonly Status[]): RevocationState {
   // A CA drops a certificate from its CRL once the certificate has ended.
   const reports = statuses.filter(({ isComplete, thisUpdate }) => isComplete && thisUpdate <= notAfter);
   const hasEnded = ({ revocation, thisUpdate }: Status): boolean =>
@@ -99,7 +99,7 @@ function statusesByIssuer(
   return [...listed, ...answered];
 }
 
-/** RFC 6960 §4.2.2.2. A responder whose own standing is unknown, or that was retired after it answered, can revoke, but clears nothing. */
+/** RFC 6960 §4.2.2.2. A responder whose own revocation state is unknown, or that was retired after it answered, can revoke, but clears nothing. */
 function statusesByResponder(
   response: OcspResponse,
   certificate: ForeignCertificate,

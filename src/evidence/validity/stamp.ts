@@ -10,7 +10,7 @@ import type { TimeStampToken } from '../time-stamp-token.js';
 import { isSignedByUnit } from '../token/signed-by.js';
 import { allows, isSelfIssued, Usage, type ForeignCertificate } from './certificate.js';
 import { CertificateGraph, endOf, findDateFault, findPathFault, type Path, type PathFault } from './path.js';
-import { currentUntil, findIssuers, standingOf, type Standing } from './revocation.js';
+import { currentUntil, findIssuers, revocationStateOf, type RevocationState } from './revocation.js';
 import { firstLasting, isCompromise, type Revocation, type Status } from './status.js';
 import { joinData, NO_DATA, type ValidationData } from './validation-data.js';
 
@@ -79,8 +79,8 @@ export class StampValidator {
   readonly data: ValidationData;
   readonly #graph: CertificateGraph;
   /** Each token of a TSA asks about the same certificates. */
-  readonly #standingUnder = rememberingEach((issuer: ForeignCertificate) =>
-    rememberingEach((certificate: ForeignCertificate) => standingOf(certificate, issuer, this.data)),
+  readonly #revocationUnder = rememberingEach((issuer: ForeignCertificate) =>
+    rememberingEach((certificate: ForeignCertificate) => revocationStateOf(certificate, issuer, this.data)),
   );
 
   constructor(roots: readonly ForeignCertificate[], data: ValidationData) {
@@ -127,7 +127,7 @@ export class StampValidator {
     for (const [height, certificate] of path.entries()) {
       const counts = (revocation: Revocation): boolean =>
         revocation.at <= (height === 0 && !isCompromise(revocation) ? signedAt : (existedAt ?? Infinity));
-      const own = this.#standingIn(path, height)?.revocations ?? [];
+      const own = this.#revocationStateIn(path, height)?.revocations ?? [];
       const found = firstLasting([...own, ...this.#compromisesOfKey(path, height)].filter(counts));
       if (found !== undefined) return { ...found, name: certificate.subjectName.label };
     }
@@ -145,7 +145,7 @@ export class StampValidator {
     now: PosixSeconds,
   ): StampValidity | null {
     for (const [height, { subjectName }] of path.entries()) {
-      const reports = this.#standingIn(path, height)?.reports;
+      const reports = this.#revocationStateIn(path, height)?.reports;
       const since = height === 0 ? signedAt : -Infinity;
       if (reports === undefined || reports.some((report) => isCurrent(report, since, at, now))) continue;
       const promises = reports.filter((report) => isCurrent(report, -Infinity, now, now)).map(currentUntil);
@@ -180,11 +180,13 @@ export class StampValidator {
   }
 
   /** @param certificate is known to be genuine. Anybody can issue himself a certificate for a TSA's key, and revoke that. */
-  standingOf(certificate: ForeignCertificate): Standing {
-    const standings = this.issuersOf(certificate).map((issuer) => standingOf(certificate, issuer, this.data));
+  revocationStateOf(certificate: ForeignCertificate): RevocationState {
+    const states = this.issuersOf(certificate).map((issuer) =>
+      revocationStateOf(certificate, issuer, this.data),
+    );
     return {
-      revocations: standings.flatMap(({ revocations }) => revocations).sort((a, b) => a.at - b.at),
-      reports: standings.flatMap(({ reports }) => reports),
+      revocations: states.flatMap(({ revocations }) => revocations).sort((a, b) => a.at - b.at),
+      reports: states.flatMap(({ reports }) => reports),
     };
   }
 
@@ -204,11 +206,11 @@ export class StampValidator {
   }
 
   /** Null for a root, which nobody can revoke. A TSA's own certificate among the roots still has a CA, unless it is self-signed. */
-  #standingIn(path: Path, height: number): Standing | null {
+  #revocationStateIn(path: Path, height: number): RevocationState | null {
     const certificate = path[height] as ForeignCertificate;
     const issuer = path[height + 1];
-    if (issuer !== undefined) return this.#standingUnder(issuer)(certificate);
-    return height === 0 && !isSelfIssued(certificate) ? this.standingOf(certificate) : null;
+    if (issuer !== undefined) return this.#revocationUnder(issuer)(certificate);
+    return height === 0 && !isSelfIssued(certificate) ? this.revocationStateOf(certificate) : null;
   }
 
   /**
@@ -220,7 +222,7 @@ export class StampValidator {
     return this.#graph
       .certificatesOfKey(certificate.spki)
       .filter(({ id }) => id !== certificate.id)
-      .flatMap((one) => this.standingOf(one).revocations)
+      .flatMap((one) => this.revocationStateOf(one).revocations)
       .filter((one) => isCompromise(one) && (height === 0 || one.reason !== null));
   }
 }

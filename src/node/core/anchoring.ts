@@ -218,7 +218,7 @@ export class Anchoring {
     const stamp = read?.status === 'granted' ? readStamp(read.token) : null;
     const lists = components()
       .stateMachine.devices()
-      .flatMap(({ standing }) => standing?.units ?? []);
+      .flatMap(({ standing: history }) => history?.units ?? []);
     let left = lists.length;
     let isAudited = false;
     let isDamaged = false;

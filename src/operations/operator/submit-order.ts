@@ -8,7 +8,7 @@ import type { Person } from '../cluster-client/credentials.js';
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { max } from '#base/time/arithmetic.js';
-import { ORDER_VALID_FOR } from '#evidence/moment/standing-time.js';
+import { ORDER_VALID_FOR } from '#evidence/moment/frozen-time.js';
 import { orderToBeSigned } from '#evidence/orders.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayHaveActed, type Connection } from '../cluster-client/connection.js';

@@ -16,7 +16,7 @@ import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 
 export interface ClockOutage {
   /** The cluster time that its records bear; 0 before a clock has served for the first time. */
-  readonly standingTime: TaiNs;
+  readonly frozenTime: TaiNs;
   /**
    * Null unless the records show that no clock at all served. A node that has crashed records nothing, and so counts as serving. `until` is
    * when the first clock served again, or null while the outage lasts.
@@ -35,7 +35,7 @@ export const outageRecordTypes = [
 
 interface TrackedOutage {
   readonly leaf: number;
-  readonly standingTime: TaiNs;
+  readonly frozenTime: TaiNs;
   /** The record from which on no clock served, and the one that ended that. */
   noClock: { readonly leaf: number; end: { readonly leaf: number; readonly time: TaiNs } | null } | null;
 }
@@ -62,13 +62,13 @@ export class ClockOutages {
     this.#follow(known, node, record);
     const isAnyServing = this.#states.values().some(serves);
     if (isAnyServing) {
-      // The record of the first clock that is back may still bear the standing time, but it also holds a reading of that clock.
+      // The record of the first clock that is back may still bear the frozen time, but it also holds a reading of that clock.
       const reading = known === 'clockTransition' ? fieldsOf(known, record).clock?.earliest : undefined;
       this.#end(leaf, taiNs(max(time, reading ?? time)));
     } else {
       // Only a clock that serves can have advanced cluster time.
-      if (time > (this.#outages.at(-1)?.standingTime ?? time)) this.#end(leaf, time);
-      if (known === 'recovery') this.#recoveredFrom = this.#outageAt(leaf, time).standingTime;
+      if (time > (this.#outages.at(-1)?.frozenTime ?? time)) this.#end(leaf, time);
+      if (known === 'recovery') this.#recoveredFrom = this.#outageAt(leaf, time).frozenTime;
       if (known !== 'membershipChanged' && time !== this.#recoveredFrom)
         this.#outageAt(leaf, time).noClock ??= { leaf, end: null };
     }
@@ -83,10 +83,10 @@ export class ClockOutages {
   upTo(size = Infinity): readonly ClockOutage[] {
     return this.#outages
       .filter(({ leaf }) => leaf < size)
-      .map(({ standingTime, noClock }) => {
-        if (noClock === null || noClock.leaf >= size) return { standingTime, noClock: null };
+      .map(({ frozenTime, noClock }) => {
+        if (noClock === null || noClock.leaf >= size) return { frozenTime, noClock: null };
         const { end } = noClock;
-        return { standingTime, noClock: { until: end !== null && end.leaf < size ? end.time : null } };
+        return { frozenTime, noClock: { until: end !== null && end.leaf < size ? end.time : null } };
       });
   }
 
@@ -117,10 +117,10 @@ export class ClockOutages {
     }
   }
 
-  #outageAt(leaf: number, standingTime: TaiNs): TrackedOutage {
+  #outageAt(leaf: number, frozenTime: TaiNs): TrackedOutage {
     const last = this.#outages.at(-1);
-    if (last?.standingTime === standingTime) return last;
-    const outage = { leaf, standingTime, noClock: null };
+    if (last?.frozenTime === frozenTime) return last;
+    const outage = { leaf, frozenTime, noClock: null };
     this.#outages.push(outage);
     return outage;
   }

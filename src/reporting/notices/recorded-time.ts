@@ -52,7 +52,7 @@ export interface SameTimeRecords {
 }
 
 /** @param position of the notice in `leaves` */
-export function examineSameTime(leaves: readonly Uint8Array[], position: number): SameTimeRecords {
+export function findSameTimeRecords(leaves: readonly Uint8Array[], position: number): SameTimeRecords {
   const recordAt = (index: number): CborMap => recordOf(leaves[index] ?? new Uint8Array(0)) ?? new Map();
   const { time } = commonOf(recordAt(position));
   const hasTime = (index: number): boolean => commonOf(recordAt(index)).time === time;

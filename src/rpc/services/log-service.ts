@@ -20,7 +20,7 @@ import { isOld } from '#platform/wire/consistency.js';
 /** Leaves that may be asked for in one call. */
 const MAX_ENTRIES = 1_024;
 /** Keeps the answer below 1 MiB. */
-const MAX_STANDING_TIMES = 100_000;
+const MAX_FROZEN_TIMES = 100_000;
 /** Leaves in one answer: by default, most gRPC libraries accept messages of up to 4 MiB. Unit: bytes. */
 const MAX_ENTRIES_BYTES = 3 * 1024 * 1024;
 /** Leaves that Tail reads at a time. */
@@ -207,5 +207,5 @@ export async function handleListStandingTimes({
   subscriberIndex,
 }: Pick<NodeBackend, 'subscriberIndex'>): Promise<{ timesTaiNs: string[] }> {
   const outages = await subscriberIndex.clockOutages();
-  return { timesTaiNs: outages.slice(-MAX_STANDING_TIMES).map(({ standingTime }) => String(standingTime)) };
+  return { timesTaiNs: outages.slice(-MAX_FROZEN_TIMES).map(({ frozenTime }) => String(frozenTime)) };
 }

@@ -342,7 +342,7 @@ async function isBodyOf(
   const isWanted = (own: Uint8Array | null | undefined): boolean => own != null && equalBytes(own, hash);
   const devices = scope.devices().map(({ device }) => device);
   const contacts = admin.subscribers().find(({ id }) => id === scope.subscriber)?.details;
-  if (isWanted(contacts) || devices.some(({ standing }) => isWanted(standing?.units))) return true;
+  if (isWanted(contacts) || devices.some(({ standing: history }) => isWanted(history?.units))) return true;
   const ids = devices.map(({ id }) => id);
   return (await stepAside(() => subscriberIndex.bodies(scope.subscriber, ids))).some(isWanted);
 }

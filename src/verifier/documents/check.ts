@@ -3,7 +3,7 @@
  * of `taa/verify`. For each document it answers three questions: is the document unchanged, since when, and
  * do audits vouch for the clock of its TSA?
  *
- * ./examine-folder.ts finds the stamps of each document, a `Judge` from the examination gives the answer for
+ * ./folder-stamps.ts finds the stamps of each document, a `Judge` from the examination gives the answer for
  * each time-stamp token, and ./result.ts combines the answers. This file connects those steps, and leaves out
  * the documents that ./period.ts finds outside the period.
  */
@@ -11,7 +11,7 @@
 import type { TaiNs } from '#base/time/types.js';
 import { isCovered } from '#evidence/answer/answer.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
-import { examineFolder, type ExaminedFile } from './examine-folder.js';
+import { findStampsInFolder, type FileWithStamps } from './folder-stamps.js';
 import type { Folder } from './folder.js';
 import { lookAhead } from './look-ahead.js';
 import { wordResult } from './output/result-words.js';
@@ -66,7 +66,7 @@ export async function* checkFolder(
 ): AsyncGenerator<CheckedDocument, void> {
   const willBeJudged = (stamp: FoundStamp): boolean =>
     hasClockJudged(stamp) && !isOutside(stamp.time, options);
-  const documents = lookAhead(examineFolder(folder, judge, options), judge, willBeJudged);
+  const documents = lookAhead(findStampsInFolder(folder, judge, options), judge, willBeJudged);
   for await (const examined of documents) {
     const { file, findings } = examined;
     const stamps = findings.filter(isStamp);
@@ -90,7 +90,7 @@ export async function* checkFolder(
  * contains the document may give one, just as a token beside the document would.
  */
 async function judgeWithZip(
-  examined: ExaminedFile,
+  examined: FileWithStamps,
   judge: Judge,
   { confirmed, now, certificates }: CheckOptions,
 ): Promise<JudgedDocument> {

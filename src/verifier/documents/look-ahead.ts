@@ -1,7 +1,7 @@
 /** Examines documents before their tokens are judged, so that the evidence of many tokens can be fetched at once from a cluster or a web server. */
 
 import type { Judge } from '#evidence/answer/token-verdict.js';
-import type { ExaminedFile } from './examine-folder.js';
+import type { FileWithStamps } from './folder-stamps.js';
 import { isStamp, type FoundStamp } from './stamp.js';
 
 /** The judge knows of two batches, so that it can fetch for the second while it judges the first. */
@@ -9,16 +9,16 @@ const BATCH_DOCUMENTS = 256;
 
 /** Yields the same documents in the same order. @param isWanted must hold only for a stamp that will be judged, because a server may learn of its hour */
 export async function* lookAhead(
-  documents: AsyncIterable<ExaminedFile>,
+  documents: AsyncIterable<FileWithStamps>,
   { expect }: Judge,
   isWanted: (stamp: FoundStamp) => boolean,
-): AsyncGenerator<ExaminedFile, void> {
+): AsyncGenerator<FileWithStamps, void> {
   if (expect === undefined) {
     yield* documents;
     return;
   }
-  const waiting: ExaminedFile[] = [];
-  const release = (count: number): readonly ExaminedFile[] => {
+  const waiting: FileWithStamps[] = [];
+  const release = (count: number): readonly FileWithStamps[] => {
     const stamps = waiting.flatMap(({ findings }) => findings.filter(isStamp)).filter(isWanted);
     expect(stamps.map(({ token }) => token));
     return waiting.splice(0, count);

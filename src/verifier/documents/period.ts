@@ -5,7 +5,7 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
-import type { ExaminedFile } from './examine-folder.js';
+import type { FileWithStamps } from './folder-stamps.js';
 import type { CheckRow, DocumentResult } from './rows.js';
 import { isStamp } from './stamp.js';
 import { isStampMismatch } from './warnings.js';
@@ -31,7 +31,7 @@ export const isOutside = (time: TaiNs, { from, until }: PeriodOptions): boolean 
 
 /** Whether the document is left out whatever the verdicts on its stamps are. A slow judge then need not judge it. */
 export async function isLeftOutUnjudged(
-  examined: ExaminedFile,
+  examined: FileWithStamps,
   { knowsSigner }: Judge,
   period: PeriodOptions,
 ): Promise<boolean> {
@@ -42,7 +42,7 @@ export async function isLeftOutUnjudged(
   return true;
 }
 
-export function isLeftOut(examined: ExaminedFile, result: DocumentResult, period: PeriodOptions): boolean {
+export function isLeftOut(examined: FileWithStamps, result: DocumentResult, period: PeriodOptions): boolean {
   if (mayBeEditOfPeriod(examined, period)) return false;
   const { integrity, answer, time: since, rows } = result;
   // Beside a TAA, a sender who withholds evidence can get Valid for any date. So that date counts only if the reader accepts Valid.
@@ -57,12 +57,12 @@ export function isLeftOut(examined: ExaminedFile, result: DocumentResult, period
 
 /** Whoever edits a document and stamps it again chooses its new date, and so the period in which nobody looks. */
 const mayBeEditOfPeriod = (
-  { warnings = [], namesakeTimes = [] }: ExaminedFile,
+  { warnings = [], namesakeTimes = [] }: FileWithStamps,
   period: PeriodOptions,
 ): boolean => warnings.some(isStampMismatch) || namesakeTimes.some((time) => !isOutside(time, period));
 
 const areAllStampsOutside = (
-  { findings, matchingTimes = [] }: ExaminedFile,
+  { findings, matchingTimes = [] }: FileWithStamps,
   period: PeriodOptions,
 ): boolean =>
   findings.every((one) => isStamp(one) && one.fault === null && isOutside(one.time, period)) &&

@@ -6,7 +6,7 @@
  */
 
 import type { Reason } from '#evidence/reasons/reason.js';
-import { examineDocument } from './examine.js';
+import { findStampsOfDocument } from './document-stamps.js';
 import { LimitError, PRINTED_LIMITS } from './limits.js';
 import { certificatePartOf, isReceiptName, type CertificatePart } from './names.js';
 import { outcomeOfError, outcomes } from './outcomes.js';
@@ -69,7 +69,7 @@ export async function readPrintedCertificate(file: DocumentFile): Promise<Printe
   if (!names.some(isReceiptName)) return { evidence, isStamped: false, holdsOnlyCertificate: false };
 
   const examination = { file, links: [], isSearched: true, withHash: false };
-  const { findings, signatures = [] } = await examineDocument(examination, new Digests());
+  const { findings, signatures = [] } = await findStampsOfDocument(examination, new Digests());
   const isStamped = !findings.every(isAboutAttachments);
   // An altered contract must not get a green answer because somebody has attached a genuine certificate to it.
   if ([...findings, ...signatures].some(mayBeChanged))

@@ -11,7 +11,7 @@ import { gravestFirst } from '#evidence/answer/rankings.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import { applyRules } from '#evidence/moment/rules/rule.js';
 import { withoutProspects, type Reason } from '#evidence/reasons/reason.js';
-import type { Examined } from './examine.js';
+import type { FoundStamps } from './document-stamps.js';
 import type { LaterRevisions } from './pdf/revisions.js';
 import {
   isGood,
@@ -148,7 +148,7 @@ const laterVerdict = ({ later }: StampFinding): LaterRevisions['verdict'] => lat
 /** @param examined with at least one finding @throws only what `judge` throws */
 export async function judgeDocument(
   file: string,
-  { findings, signatures = [], warnings = [], sha256 }: Examined,
+  { findings, signatures = [], warnings = [], sha256 }: FoundStamps,
   judge: Judge,
   demandsConfirmed = false,
   now?: TaiNs,

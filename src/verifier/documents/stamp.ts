@@ -114,7 +114,7 @@ export const weakHash = ({ hashOid, isShakeOfMlDsa }: Imprint): Fault | null =>
     ? null
     : { ...algorithmNotJudged(notJudged(hashOid).notJudged), hidesNoEdit: hashNameOf(hashOid) !== undefined };
 
-export async function examineToken(
+export async function checkStampToken(
   kind: StampKind,
   found: Uint8Array,
   compare: (imprint: Imprint) => Promise<Outcome | null>,

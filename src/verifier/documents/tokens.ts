@@ -4,7 +4,7 @@ import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { isAsked, type Folder } from './folder.js';
 import { isPdfName } from './names.js';
 import { outcomes, unlessUnreadable } from './outcomes.js';
-import { examineStampFile } from './pairing/detached.js';
+import { checkStampFile } from './pairing/detached.js';
 import { findUncompared, hasPdfHeader } from './pdf/stamps.js';
 import { withOpenFile, type ByteSource } from './source.js';
 import { readStampFile } from './stamp-file.js';
@@ -29,6 +29,6 @@ export async function* tokensIn({
 async function findIn(name: string, source: ByteSource): Promise<readonly Found[]> {
   if (await hasPdfHeader(source)) return findUncompared(source);
   const stampFile = await readStampFile(name, source);
-  if (stampFile !== null) return examineStampFile(stampFile, outcomes.contentMissing);
+  if (stampFile !== null) return checkStampFile(stampFile, outcomes.contentMissing);
   return isPdfName(name) ? findUncompared(source) : [];
 }

@@ -10,7 +10,7 @@ import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { isSelfIssued } from '#evidence/validity/certificate.js';
 import type { CheckOptions } from '../documents/check.js';
 import type { TaaEvidence } from '../documents/combine-taas.js';
-import { examineFolder } from '../documents/examine-folder.js';
+import { findStampsInFolder } from '../documents/folder-stamps.js';
 import { openFolder, type Folder } from '../documents/folder.js';
 import { isStamp } from '../documents/stamp.js';
 import { isGenesisName, systemFolderAround } from '../documents/names.js';
@@ -154,7 +154,7 @@ async function* tokensByExamining(
   folder: Folder,
   onProgress: CheckOptions['onProgress'],
 ): AsyncGenerator<TimeStampToken, void> {
-  for await (const { findings } of examineFolder(folder, () => null, {
+  for await (const { findings } of findStampsInFolder(folder, () => null, {
     withHashes: true,
     ...(onProgress && { onProgress }),
   }))

@@ -209,8 +209,8 @@ function findTrust({ builtIn, files, published }: VerifyRequest): TrustedGeneses
 }
 
 /** Never throws, whatever the files hold. */
-export function examine(request: VerifyRequest, now: TaiNs = taiFromDate(Date.now())): VerifyOutcome {
-  const outcome = examineSubject(request, now);
+export function answerRequest(request: VerifyRequest, now: TaiNs = taiFromDate(Date.now())): VerifyOutcome {
+  const outcome = answerSubject(request, now);
   return request.confirmed === true ? withConfirmation(outcome) : outcome;
 }
 
@@ -225,10 +225,10 @@ function withConfirmation(outcome: VerifyOutcome): VerifyOutcome {
   return lacksConfirmation(verdict) ? { is: 'token', trusted, setAside, genTime, verdict } : outcome;
 }
 
-function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
+function answerSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   const { files, printed } = request;
   if (request.outsideDateRoots?.length === 0 || request.roots?.length === 0) return lacking('readableRoots');
-  if (printed != null) return examinePrinted(request, printed, now);
+  if (printed != null) return answerPrinted(request, printed, now);
   const subject = findSubject(request);
   if (subject === 'documents') {
     const trusted = findTrust(request);
@@ -241,7 +241,9 @@ function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   const trusted = findTrust(request);
   if ('is' in trusted) return findAlteredToken(asked) ?? trusted;
   const [status] = ofKind(files, 'status');
-  return status === undefined ? examineFiles(request, trusted, asked, now) : examineStatus(status, trusted);
+  return status === undefined
+    ? answerFromFiles(request, trusted, asked, now)
+    : answerStatusFile(status, trusted);
 }
 
 /** @returns null if the files ask about a certificate or a status */
@@ -279,7 +281,7 @@ function findAlteredToken(asked: Asked | null): NoAnswer | null {
   return query !== null && 'ok' in query && query.codes.includes('TOKEN_ALTERED') ? refused(query) : null;
 }
 
-function examineStatus({ bytes }: GivenFile, taas: TrustedGeneses): VerifyOutcome {
+function answerStatusFile({ bytes }: GivenFile, taas: TrustedGeneses): VerifyOutcome {
   const outcomes = taas.map((trusted): VerifyOutcome => {
     const status = verifyStatus(bytes, trusted);
     return status.ok
@@ -290,7 +292,7 @@ function examineStatus({ bytes }: GivenFile, taas: TrustedGeneses): VerifyOutcom
 }
 
 /** Whoever wrote the PDF chose its genesis. So that genesis is used only in place of a missing one, and only with its typed fingerprint. */
-function examinePrinted(
+function answerPrinted(
   request: VerifyRequest,
   printed: PrintedEvidence | PrintedFault,
   now: TaiNs,
@@ -305,7 +307,7 @@ function examinePrinted(
   }
   const trusted = findTrust({ ...request, files });
   if ('is' in trusted) return trusted;
-  const outcome = examineFiles(
+  const outcome = answerFromFiles(
     { ...request, files: [...listAttachments(printed), ...files] },
     trusted,
     null,
@@ -322,13 +324,13 @@ function examinePrinted(
 type ExaminedFile = AuditFile & { readonly given: GivenFile };
 
 /** The genesis of another TAA is set aside. If the files then give no answer, they are probably of that TAA, and the page says so. */
-function examineFiles(
+function answerFromFiles(
   request: VerifyRequest,
   taas: TrustedGeneses,
   asked: Asked | null,
   now: TaiNs,
 ): VerifyOutcome {
-  const outcome = examineWithTrust(request, taas, asked, now);
+  const outcome = answerWithTrust(request, taas, asked, now);
   const foreign = foreignGeneses(request.files, taas);
   if (foreign.length === 0) return outcome;
   const isAnswered = 'setAside' in outcome && !(outcome.is === 'token' && outcome.verdict === null);
@@ -336,7 +338,7 @@ function examineFiles(
   return lacking(genesesIn(request.builtIn).length > 0 ? 'ownGenesis' : 'fingerprints', foreign);
 }
 
-function examineWithTrust(
+function answerWithTrust(
   request: VerifyRequest,
   taas: TrustedGeneses,
   asked: Asked | null,

@@ -501,7 +501,7 @@ chronyTest(
 const viewOf = (commandPort: number): Promise<ChronydView> =>
   queryChronyd('127.0.0.1', commandPort, 60_000).view;
 
-/** Asks a chronyd until a test of its standing fails. @returns what it says of the host's clock then */
+/** Asks a chronyd until a test of its state fails. @returns what it says of the host's clock then */
 async function untilFails(commandPort: number, test: HostSyncTest): Promise<string> {
   const fails = (view: ChronydView): boolean =>
     !checkHostSync({ ...view, wallNs: BigInt(Date.now()) * 1_000_000n })[test];

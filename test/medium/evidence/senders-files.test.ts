@@ -16,7 +16,7 @@ import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-to
 import { createUnit } from '#lab/rfc3161/unit.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { encodeProofFile, Verifier, verifyGenesis } from '#verifier/index.js';
-import { examine } from '#verifier/pages/outcome.js';
+import { answerRequest } from '#verifier/pages/outcome.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { AuditedDevice } from '../../support/evidence/audited-device.js';
@@ -129,7 +129,7 @@ class Dispute {
       { answer: ofAudits },
       'the console',
     );
-    const onPage = examine({
+    const onPage = answerRequest({
       builtIn: { genesis },
       files: [proof, token].map(recogniseOnPage),
       at: '',

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { checkWorld } from '../../support/answers/check.js';
 import { SLEWED_PAUSE, describeSeed, type Traits } from '../../support/answers/description.js';
-import { CONTRADICTED, PLAIN, STANDING } from '../../support/answers/mutants.js';
+import { CONTRADICTED, PLAIN, FROZEN_CLUSTER_TIME } from '../../support/answers/mutants.js';
 import { emptyFiguresOf, emptySummary, failuresOf, report } from '../../support/answers/summary.js';
 import { S } from '../../support/simulation/units.js';
 
@@ -32,9 +32,13 @@ const worlds: Readonly<Record<string, Traits>> = {
     records: true,
     changes: ['restart'],
   },
-  'a TSA is stopped while no clock of the TAA serves': { ...STANDING, interval: 3 * S, outageAct: 'stop' },
+  'a TSA is stopped while no clock of the TAA serves': {
+    ...FROZEN_CLUSTER_TIME,
+    interval: 3 * S,
+    outageAct: 'stop',
+  },
   'a thief lists tokens while the leader has no time': {
-    ...STANDING,
+    ...FROZEN_CLUSTER_TIME,
     interval: 3 * S,
     records: true,
     sites: 3,

@@ -4,7 +4,7 @@ import { describeClockOutage } from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';
 import { runs } from '../../support/runs.js';
 
-test('no certificate or change of units bears a standing time, and every other order is committed', (t) => {
+test('no certificate or change of units bears a frozen time, and every other order is committed', (t) => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= runs(24, 8); seed++) {
     const { violation, events } = runWorld(describeClockOutage(seed));

@@ -10,7 +10,7 @@ import { tokenEvidence } from '#console/view/tsas/evidence-api.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import type { Answer, NextStep } from '#verifier/index.js';
 import { checkOnPage } from '#verifier/pages/checking.js';
-import { examine } from '#verifier/pages/outcome.js';
+import { answerRequest } from '#verifier/pages/outcome.js';
 import { readGivenFile } from '#verifier/pages/given-files.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { consoleOf, nodeOf } from '../../support/console/world.js';
@@ -55,7 +55,7 @@ class Reader {
       given.map(([name, bytes]) => readGivenFile({ name, open: () => Promise.resolve(bytesSource(bytes)) })),
     );
     const checkedAt = this.#now;
-    const outcome = examine({ files, at: '', published: this.#tsa.fingerprint }, checkedAt);
+    const outcome = answerRequest({ files, at: '', published: this.#tsa.fingerprint }, checkedAt);
     if (outcome.is === 'moment' || outcome.is === 'certificate') return outcome.judged.answer;
     if (outcome.is === 'token') return outcome.verdict?.answer;
     if (outcome.is !== 'documents') return outcome.is;

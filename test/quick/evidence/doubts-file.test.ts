@@ -110,7 +110,7 @@ for (const [what, one, query, isInDoubt] of decisions)
     t.deepEqual(doubtsAbout([one], query), isInDoubt ? [one] : []);
   });
 
-test('a list of tokens is void only if it was recorded during a standing doubt about the key that signed it', (t) => {
+test('a list of tokens is void only if it was recorded during a doubt in force about the key that signed it', (t) => {
   const list = { device: 'd-1', key: STOLEN, time: 150n };
   t.deepEqual(doubtsAboutList([deviceKey], list), [deviceKey]);
   for (const other of [{ device: 'd-2' }, { key: sha256(text('sound')) }, { time: 99n }, { time: 201n }])

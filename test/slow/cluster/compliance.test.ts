@@ -137,7 +137,7 @@ test.serial('on day 1 nearly all is red, and the printed remedies mend it', asyn
   }
 
   const drills = (await entriesOf()).filter(({ kind }) => kind.startsWith('drill'));
-  t.deepEqual(drills.map(({ kind, stage, standing }) => `${kind} ${stage} ${standing}`).sort(), [
+  t.deepEqual(drills.map(({ kind, stage, standing: status }) => `${kind} ${stage} ${status}`).sort(), [
     'drill-restore held closed',
     'drill-site-loss held closed',
     'drill-stop held closed',
@@ -224,7 +224,7 @@ test.serial('a blank file is warned of, and a drill that fails after one that pa
   ];
   t.is((await person.as()('drill', 'restore', '--from', person.backupOf('osaka'), ...keys)).code, 1);
   t.deepEqual(
-    (await entriesOf('--kind', 'drill-restore')).map(({ standing }) => standing),
+    (await entriesOf('--kind', 'drill-restore')).map(({ standing: status }) => status),
     ['failed', 'closed'],
   );
   t.regex(

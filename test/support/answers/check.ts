@@ -139,7 +139,7 @@ class WorldCheck {
       this.#checkNoIsKept(token, judged, this.#world.time.now);
       await this.#checkPrefixes(prefixes, log, token, device, judged);
       await this.#checkOtherMoments(prefixes, log, token, device, files, judged);
-      if (judged.ok && judged.answer === 'no') await this.#checkStandingNo(prefixes, log, token, device);
+      if (judged.ok && judged.answer === 'no') await this.#checkLastingNo(prefixes, log, token, device);
       this.#earlier.push({ device, files });
       // The Python verifier reads only files, which may not prove a No that the log shows.
       const offline =
@@ -275,7 +275,7 @@ class WorldCheck {
   }
 
   /** While a prohibition stands, no later audit proves the No. The log must give that No, also beside the bracket of an earlier moment. */
-  async #checkStandingNo(prefixes: Prefixes, log: LogCopy, token: Token, device: string): Promise<void> {
+  async #checkLastingNo(prefixes: Prefixes, log: LogCopy, token: Token, device: string): Promise<void> {
     const prefix = prefixes.stillProhibiting(token);
     if (prefix === undefined) return;
     const own = await fetchFiles(prefix.log, device, token.bytes);

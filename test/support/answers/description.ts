@@ -220,7 +220,7 @@ function drawClockOutage(seed: number): Traits {
     method,
     outageAct,
     outageOf,
-    // An audit that fails in the outage bears the standing time too.
+    // An audit that fails in the outage bears the frozen time too.
     faults: hasWrongClock ? ['hostClock'] : ['clockOutage'],
     reactions: hasWrongClock ? ['clockOutage'] : [],
     changes: [],

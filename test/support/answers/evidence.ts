@@ -106,7 +106,7 @@ export function summarise(judged: Judgement): string {
     state === 'notCleared' || state === 'notGiven' ? [state] : [],
   );
   return [
-    ...new Set([answer, ...members, ...codes, ...missing, ...doubts.standing.map(({ cause }) => cause)]),
+    ...new Set([answer, ...members, ...codes, ...missing, ...doubts.inForce.map(({ cause }) => cause)]),
   ].join(' ');
 }
 

@@ -33,11 +33,11 @@ export function copyOfLog({ leaves, note, bodies, stateMachine, genesis, genesis
     genesisFile,
     ...memoryLog(leaves),
     ...upTo(leaves, note, stateMachine),
-    devices: stateMachine.devices().map(({ id, identity, tokenAudit, standing }) => ({
+    devices: stateMachine.devices().map(({ id, identity, tokenAudit, standing: history }) => ({
       device: id,
       identity,
       byToken: tokenAudit !== undefined,
-      units: standing?.units ?? null,
+      units: history?.units ?? null,
     })),
     inclusionProof: (index, of) =>
       Promise.resolve({ leaf: leaves[index] as Uint8Array, path: tree.path(index, 0, of) }),

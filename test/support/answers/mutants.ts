@@ -67,7 +67,7 @@ export const UNSEEN_PAUSE: Traits = {
 const STOPPED: Traits = { ...PLAIN, method: 'sdk', faults: ['stop'], interval: 5 * S };
 
 /** The clocks of the TAA stop serving, while a TSA has a lease of fifteen seconds. */
-export const STANDING: Traits = {
+export const FROZEN_CLUSTER_TIME: Traits = {
   ...PLAIN,
   method: 'sdk',
   faults: ['clockOutage'],
@@ -584,7 +584,7 @@ export const answerMutants: readonly AnswerMutant[] = [
     id: 'undated-certificate',
     bug: 'a node certifies while its leader has no time',
     property: 'no false Yes',
-    traits: { ...STANDING, outageOf: 'leader', sites: 3, outageAct: 'release' },
+    traits: { ...FROZEN_CLUSTER_TIME, outageOf: 'leader', sites: 3, outageAct: 'release' },
     file: 'src/node/core/components.js',
     find: 'this.leaderHasTime() === true &&',
     replace: '',
@@ -593,7 +593,7 @@ export const answerMutants: readonly AnswerMutant[] = [
     id: 'undated-list',
     bug: 'a node proposes a list of tokens while its leader has no time',
     property: 'no false Yes',
-    traits: { ...STANDING, records: true, outageAct: 'theft' },
+    traits: { ...FROZEN_CLUSTER_TIME, records: true, outageAct: 'theft' },
     file: 'src/node/core/sessions/session-reports.js',
     find: '!this.#node.leaderHasTime()',
     replace: 'false',
@@ -602,7 +602,7 @@ export const answerMutants: readonly AnswerMutant[] = [
     id: 'undated-unit',
     bug: 'a node proposes a change of units while its leader has no time',
     property: 'no false Yes',
-    traits: { ...STANDING, outageAct: 'addUnit' },
+    traits: { ...FROZEN_CLUSTER_TIME, outageAct: 'addUnit' },
     file: 'src/node/core/proposing/unit-changes.js',
     find: "command !== 'registerUnits' && !isUnknown",
     replace: 'true',
@@ -611,16 +611,16 @@ export const answerMutants: readonly AnswerMutant[] = [
     id: 'undated-stop',
     bug: 'a restriction gives No from a time that stood still',
     property: 'no false No',
-    traits: { ...STANDING, outageAct: 'stop' },
+    traits: { ...FROZEN_CLUSTER_TIME, outageAct: 'stop' },
     file: 'src/evidence/moment/issuing.js',
     find: 'undated === undefined',
     replace: 'true',
   },
   {
     id: 'undated-theft',
-    bug: 'a report of theft begins after the standing time of the thief’s list',
+    bug: 'a report of theft begins after the frozen time of the thief’s list',
     property: 'no false Yes',
-    traits: { ...STANDING, records: true, outageAct: 'theftInRace' },
+    traits: { ...FROZEN_CLUSTER_TIME, records: true, outageAct: 'theftInRace' },
     file: 'src/operations/procedures/theft-start.js',
     find: 'first.entry === last.entry',
     replace: 'true',

@@ -24,7 +24,7 @@ export interface Examination {
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-export async function examine(
+export async function verifyCluster(
   cluster: LabCluster,
   receipts: readonly Uint8Array[],
   devices: readonly string[],

@@ -11,7 +11,7 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import type { NodePorts } from '#lab/cluster-files.js';
 import type { TsaClient, VerifiedCertificate } from '#sdk/index.js';
 import { durNs, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
-import { examine } from './examination.js';
+import { verifyCluster } from './examination.js';
 import type { Examination } from './examination.js';
 import { handLeadershipTo, leaderOf, statusOf } from './one-node.js';
 import { until } from './until.js';
@@ -297,7 +297,7 @@ class Scene {
     const interlock = this.#clients[1]?.state().interlock;
     await Promise.all(this.#clients.map((client) => client.close()));
     const receipts = this.#received.map(({ certificate }) => certificate.receipt);
-    const examination = await this.#examine(receipts, [honest.device, wrong.device]);
+    const examination = await this.#verifyCluster(receipts, [honest.device, wrong.device]);
     return {
       ...examination,
       certificates: receipts.length,
@@ -311,11 +311,11 @@ class Scene {
     };
   }
 
-  async #examine(receipts: readonly Uint8Array[], devices: readonly string[]): Promise<Examination> {
+  async #verifyCluster(receipts: readonly Uint8Array[], devices: readonly string[]): Promise<Examination> {
     // A control that has failed has served its purpose; in any other scene the evidence is examined in any case.
     if (this.#failed && !this.#options.keep) return { leaves: 0, outcomes: {}, problems: [] };
     try {
-      return await examine(this.#cluster, receipts, devices);
+      return await verifyCluster(this.#cluster, receipts, devices);
     } catch (error) {
       return {
         leaves: 0,

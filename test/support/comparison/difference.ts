@@ -80,7 +80,7 @@ export interface TokenFacts {
   /** One sound host has the unit throughout, and every bracket is of the token's time. */
   readonly isUneventful?: boolean;
   /** Cluster time stands still at some point: in an outage of the clocks, or at a recovery. */
-  readonly hasStandingTime?: boolean;
+  readonly hasFrozenTime?: boolean;
 }
 
 /** What was generated and asked. No program has a part in these circumstances. */

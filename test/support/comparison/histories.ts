@@ -302,7 +302,7 @@ export async function generateHistory(seed: number, programs: readonly Program[]
       followsLeapSecond: false,
       hasClosed,
       hasRecovery: story.some((line) => line.endsWith(RECOVERED)),
-      hasStandingTime: story.some((line) => line.endsWith(RECOVERED)),
+      hasFrozenTime: story.some((line) => line.endsWith(RECOVERED)),
     },
     token,
     device,

@@ -32,7 +32,7 @@ export async function questionsOfWorld(seed: number): Promise<readonly Question[
     ...sample(undisturbed, UNDISTURBED_TOKENS, prng),
   ];
   const hasRecovery = description.faults.includes('recovery');
-  const hasStandingTime = hasRecovery || description.faults.includes('clockOutage');
+  const hasFrozenTime = hasRecovery || description.faults.includes('clockOutage');
   return tokens.map((token): Question => {
     const read = readTimeStampToken(token.bytes);
     if (read === null) throw new Error(`world ${seed} has made a token that cannot be read`);
@@ -41,7 +41,7 @@ export async function questionsOfWorld(seed: number): Promise<readonly Question[
     const offset = prng.pick(OFFSETS_S);
     return {
       story: `the token made at ${formatInstant(token.madeAt)}, asked of ${device}; the other moment lies ${offset} s from the token`,
-      facts: { followsLeapSecond: token.claimed.to >= world.time.leapAt, hasStandingTime, hasRecovery },
+      facts: { followsLeapSecond: token.claimed.to >= world.time.leapAt, hasFrozenTime, hasRecovery },
       token: token.bytes,
       device,
       partner: world.devices.find((other) => other !== device) ?? null,

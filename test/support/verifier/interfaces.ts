@@ -19,7 +19,7 @@ import {
 } from '#verifier/pages/given-files.js';
 import type { Banner } from '#verifier/pages/banner/banner.js';
 import { requireBrief, savedPage } from './pages/banners.js';
-import { examine, type VerifyOutcome } from '#verifier/pages/outcome.js';
+import { answerRequest, type VerifyOutcome } from '#verifier/pages/outcome.js';
 import { bannerOfAudits } from '#verifier/pages/banner/audits.js';
 import { withFiles } from '#verifier/pages/same-names.js';
 import { bytesSource } from '#verifier/documents/source.js';
@@ -212,6 +212,6 @@ export class Reader {
     const sorted = await withClaimedDocuments(files);
     const printed = await findPrintedCertificate(sorted);
     const request = { files: sorted, printed, builtIn: { genesis: this.#genesis }, at: '', published: '' };
-    return { files, outcome: examine(request, this.#now) };
+    return { files, outcome: answerRequest(request, this.#now) };
   }
 }

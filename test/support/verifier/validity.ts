@@ -14,7 +14,7 @@ import { Verifier } from '#verifier/index.js';
 import { bannerOfDocuments } from '#verifier/pages/banner/documents.js';
 import { checkOnPage } from '#verifier/pages/checking.js';
 import { readGivenFile, readTrustedRoots } from '#verifier/pages/given-files.js';
-import { examine } from '#verifier/pages/outcome.js';
+import { answerRequest } from '#verifier/pages/outcome.js';
 import { directoryFor } from '../directory-for.js';
 import type { Holder } from '../evidence/openssl-ca.js';
 import { taactl } from '../taactl/run.js';
@@ -106,7 +106,7 @@ export async function askEverywhere(t: ExecutionContext, files: Files, question:
   );
   const trust = roots && (await readTrustedRoots([onDisk('roots', roots)]));
   const checkedAt = taiFromDate(date.getTime());
-  const outcome = examine(
+  const outcome = answerRequest(
     { files: chosen, builtIn: { genesis }, at: '', published: '', ...trust },
     checkedAt,
   );

@@ -4,11 +4,11 @@ import { builtinLeapTable } from '#base/time/leap-table.js';
 import { formatJst } from '#base/time/utc-label.js';
 import { bodyFields, summaryOf, viewRecord, type RecordView } from '#operations/auditor/record-view.js';
 import {
-  fetchStandingTimes,
-  NO_STANDING_TIMES,
+  fetchFrozenTimes,
+  NO_FROZEN_TIMES,
   recordedTimeText,
-  type StandingTimes,
-} from '#operations/operator/standing-times.js';
+  type FrozenTimes,
+} from '#operations/operator/frozen-times.js';
 import { recordText } from '#console/record-text.js';
 import { recordTypes } from '#state-machine/records.js';
 import { refusalReasons } from '#state-machine/refusals.js';
@@ -67,7 +67,7 @@ interface DecodedRecord {
   readonly leaf: Uint8Array;
   readonly view: RecordView | null;
   /** The cluster times that are only lower bounds. */
-  readonly standing?: StandingTimes;
+  readonly frozenTimes?: FrozenTimes;
 }
 
 export const decodeLeaf = ({
@@ -93,9 +93,9 @@ const textOf = (view: RecordView | null, key: string): string => {
   return typeof value === 'string' ? value : '';
 };
 
-function timeOf(view: RecordView | null, key = 'time', label = utc, standing = NO_STANDING_TIMES): string {
+function timeOf(view: RecordView | null, key = 'time', label = utc, frozenTimes = NO_FROZEN_TIMES): string {
   const tai = textOf(view, key);
-  return /^[1-9]\d*$/.test(tai) ? recordedTimeText(BigInt(tai), standing, label) : '-';
+  return /^[1-9]\d*$/.test(tai) ? recordedTimeText(BigInt(tai), frozenTimes, label) : '-';
 }
 
 /** The time of the event, for a record that could only be committed later. */
@@ -152,18 +152,18 @@ export async function withLog<T>(
     log: Log,
     resolveDevice: (typed: string) => Promise<string>,
     names: () => Promise<DeviceNames>,
-    standingTimes: (shown: readonly DecodedRecord[]) => Promise<StandingTimes>,
+    frozenTimes: (shown: readonly DecodedRecord[]) => Promise<FrozenTimes>,
   ) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) {
     const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
-    const { readStandingTimes } = await import('#operations/auditor/standing-time-finder.js');
+    const { readFrozenTimes } = await import('#operations/auditor/frozen-time-finder.js');
     return withDirectoryLog(flags.dataDir, (log) =>
       work(
         log,
         (typed) => Promise.resolve(selectDevice(log.devices, typed).device),
         () => Promise.resolve(namesOf(log.devices)),
-        (shown) => readStandingTimes(log, shown),
+        (shown) => readFrozenTimes(log, shown),
       ),
     );
   }
@@ -174,7 +174,7 @@ export async function withLog<T>(
       openLog(connected.connection),
       async (typed) => (await lookUpDevice(connected, typed)).device,
       () => fetchNames(connected.connection),
-      () => fetchStandingTimes(connected.connection),
+      () => fetchFrozenTimes(connected.connection),
     );
   });
 }
@@ -217,7 +217,7 @@ const tail = command(
       await follow(flags, session, beginning);
       return;
     }
-    await withLog(flags, session, async (log, resolveDevice, readNames, standingTimesOf) => {
+    await withLog(flags, session, async (log, resolveDevice, readNames, frozenTimesOf) => {
       const size = await log.size();
       const start = beginning(size);
       const records: DecodedRecord[] = [];
@@ -232,8 +232,8 @@ const tail = command(
       }
       const document = { logSize: String(size), records: records.map(recordJson) };
       const names = await readNames();
-      const standing = await standingTimesOf(records);
-      const shown = records.map((record) => ({ ...record, standing }));
+      const frozenTimes = await frozenTimesOf(records);
+      const shown = records.map((record) => ({ ...record, frozenTimes }));
       print(session, flags, document, () =>
         (hasFilter(flags) ? searchResultTable : recordTable)(shown, names),
       );
@@ -284,20 +284,20 @@ async function follow(
   beginning: (size: number) => number,
 ): Promise<void> {
   const { openLog } = await import('#operations/cluster-client/log/open-log.js');
-  const { StandingTimeFinder } = await import('#operations/auditor/standing-time-finder.js');
+  const { FrozenTimeFinder } = await import('#operations/auditor/frozen-time-finder.js');
   await withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     await warnOfStaleLeapTable(connected, session);
     const size = await openLog(connection).size();
     const names = await fetchNames(connection);
-    const earlier = await fetchStandingTimes(connection);
-    const finder = new StandingTimeFinder();
+    const earlier = await fetchFrozenTimes(connection);
+    const finder = new FrozenTimeFinder();
     const show = (leaf: Pick<DecodedRecord, 'index' | 'leaf'>): void => {
       finder.add(leaf);
       const record = decodeLeaf(leaf);
-      const standing = { has: (time: bigint) => earlier.has(time) || finder.times.has(time) };
+      const frozenTimes = { has: (time: bigint) => earlier.has(time) || finder.times.has(time) };
       printStreamed(session.stdout, flags.output, recordJson(record), () =>
-        renderFitted(session, flags.output, () => lineOf({ ...record, standing }, names)),
+        renderFitted(session, flags.output, () => lineOf({ ...record, frozenTimes }, names)),
       );
     };
     await followLog(connection, beginning(size), session.interrupted(), show, { warn: warnerOf(session) });
@@ -310,8 +310,8 @@ const toTheSecond = (label: string): string => label.slice(0, 19);
 
 const timeColumn = (zone: string, label = utc): Column => ({
   title: `cluster time (${zone})`,
-  value: ({ view, standing }) => timeOf(view, 'time', label, standing),
-  short: ({ view, standing }) => timeOf(view, 'time', (time) => toTheSecond(label(time)), standing),
+  value: ({ view, frozenTimes }) => timeOf(view, 'time', label, frozenTimes),
+  short: ({ view, frozenTimes }) => timeOf(view, 'time', (time) => toTheSecond(label(time)), frozenTimes),
 });
 
 const leafColumn: Column = { title: 'leaf', value: ({ index }) => String(index), right: true };
@@ -357,8 +357,8 @@ const recordCsv = (records: readonly DecodedRecord[]): string =>
     ...records.map((record) => csvColumns.map(({ value }) => String(value(record)))),
   ]);
 
-const lineOf = ({ index, leaf, view, standing }: DecodedRecord, names: DeviceNames): string =>
-  `${index}  ${timeOf(view, 'time', utc, standing).replace(/\.\d+/, '')}  ${printable(`${textOf(view, 'type')}  ${recordText(index, leaf, names)}`)}\n`;
+const lineOf = ({ index, leaf, view, frozenTimes }: DecodedRecord, names: DeviceNames): string =>
+  `${index}  ${timeOf(view, 'time', utc, frozenTimes).replace(/\.\d+/, '')}  ${printable(`${textOf(view, 'type')}  ${recordText(index, leaf, names)}`)}\n`;
 
 const get = command(
   'get <leaf>',
@@ -380,7 +380,7 @@ const get = command(
   async (flags, session) => {
     const index = wholeNumber('LEAF', flags.leaf, 0);
     if (flags.raw !== undefined) await requireOutputFile('--raw', flags.raw, leafKind);
-    await withLog(flags, session, async (reader, _resolveDevice, _readNames, standingTimesOf) => {
+    await withLog(flags, session, async (reader, _resolveDevice, _readNames, frozenTimesOf) => {
       const [leaf] = await reader.page(index, 1);
       if (leaf === undefined)
         throw new CliError(
@@ -403,11 +403,11 @@ const get = command(
         // A body may hold personal data, so an existing file, which others might read, is replaced instead of written to.
         for (const { file, body } of outputs) await replaceSecretFile(file, body);
       }
-      const standing = await standingTimesOf([record]);
+      const frozenTimes = await frozenTimesOf([record]);
       print(session, flags, recordJson(record), () =>
         renderFields([
           ['leaf', String(index)],
-          ['cluster time', timeOf(record.view, 'time', utc, standing)],
+          ['cluster time', timeOf(record.view, 'time', utc, frozenTimes)],
           ...happenedOf(record.view),
           ...flattenFields(record.view ?? {}, ''),
           ...meaningOf(record.view),

@@ -100,7 +100,7 @@ const show = command(
       later: {
         confirmedBy,
         corrections: corrections.map(factJson),
-        inDoubt: findings.standing.length > 0 || (findings.state === 'current' ? false : null),
+        inDoubt: findings.inForce.length > 0 || (findings.state === 'current' ? false : null),
         findings: findingsJson(findings, leapTable),
       },
     };

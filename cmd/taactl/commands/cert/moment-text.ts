@@ -148,7 +148,7 @@ export const answerJson = ({
 });
 
 export const findingsJson = (
-  { state, asOf, standing: inForce, lifted, awaitsDecision, contradiction }: Findings,
+  { state, asOf, inForce, lifted, awaitsDecision, contradiction }: Findings,
   leapTable: LeapTable,
 ): Json => ({
   state,

@@ -304,11 +304,11 @@ function refusalOrError(unreplaced: SetAside<GivenFile>, files: readonly GivenFi
   const isUnreadable = refusal.code === 'EVIDENCE_UNREADABLE';
   if (isUnreadable && file.origin === 'attachment') return refusalOfFile(unreplaced, files);
   if (isUnreadable && !answersWithoutAudits(file)) refuseUnreadable(file);
-  const standing = refusalOfFile(unreplaced, files);
+  const remainingRefusal = refusalOfFile(unreplaced, files);
   const message = `${file.name}: ${refusal.cause?.message ?? explainRefusal(refusal).en}`;
   if (isUnreadable) throw usageError(message);
   if (!files.some(isAudit)) throw new CliError(exitCodes.verificationFailed, refusal.code, message);
-  return standing;
+  return remainingRefusal;
 }
 
 function showRefusal({ run, printed, pdf }: Request, refusal: Refusal, details: AnswerDetails): void {

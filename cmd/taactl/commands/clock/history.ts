@@ -14,11 +14,11 @@ import { readDuration } from '#platform/files/written-duration.js';
 import { isScreen } from '../../../shared/output/layout.js';
 import type { Json } from '../../../shared/output/output.js';
 import {
-  fetchStandingTimes,
-  NO_STANDING_TIMES,
+  fetchFrozenTimes,
+  NO_FROZEN_TIMES,
   recordedTimeText,
-  type StandingTimes,
-} from '#operations/operator/standing-times.js';
+  type FrozenTimes,
+} from '#operations/operator/frozen-times.js';
 import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
@@ -78,9 +78,9 @@ export const historyCommand = command(
         toTaiNs: period.to.toString(),
         facts: facts.map(factJson),
       };
-      const standing = await fetchStandingTimes(connected.connection);
+      const frozenTimes = await fetchFrozenTimes(connected.connection);
       print(session, flags, document, () =>
-        (isScreen(session.stdout, flags.output) ? foldedFactTable : factTable)(facts, standing),
+        (isScreen(session.stdout, flags.output) ? foldedFactTable : factTable)(facts, frozenTimes),
       );
     }),
 );
@@ -198,19 +198,21 @@ type HistoryRow = ClockHistoryFact | ComparisonRun;
 
 const firstOf = (row: HistoryRow): ClockHistoryFact => (row.kind === 'comparisons' ? row.facts[0] : row);
 
-function timeText(row: HistoryRow, standing: StandingTimes, length: number): string {
+function timeText(row: HistoryRow, frozenTimes: FrozenTimes, length: number): string {
   const { time } = firstOf(row);
-  return time === null ? 'not known' : recordedTimeText(time, standing, (tai) => utc(tai).slice(0, length));
+  return time === null
+    ? 'not known'
+    : recordedTimeText(time, frozenTimes, (tai) => utc(tai).slice(0, length));
 }
 
-export const factTable = (rows: readonly HistoryRow[], standing = NO_STANDING_TIMES): string =>
+export const factTable = (rows: readonly HistoryRow[], frozenTimes = NO_FROZEN_TIMES): string =>
   renderTable<HistoryRow>(
     [
       { title: 'leaf', detail: true, value: (row) => String(firstOf(row).leaf), right: true },
       {
         title: 'time (UTC)',
-        value: (row) => timeText(row, standing, 23),
-        short: (row) => timeText(row, standing, 19),
+        value: (row) => timeText(row, frozenTimes, 23),
+        short: (row) => timeText(row, frozenTimes, 19),
       },
       { title: 'node', value: (row) => firstOf(row).node },
       { title: 'what', value: (row) => factLabel(firstOf(row)) },
@@ -219,11 +221,11 @@ export const factTable = (rows: readonly HistoryRow[], standing = NO_STANDING_TI
     rows,
   );
 
-export function foldedFactTable(facts: readonly ClockHistoryFact[], standing = NO_STANDING_TIMES): string {
+export function foldedFactTable(facts: readonly ClockHistoryFact[], frozenTimes = NO_FROZEN_TIMES): string {
   const rows = foldComparisons(facts);
   const hint =
     rows.length < facts.length ? '(A pause or an event ends a row. -o wide: every comparison)\n' : '';
-  return factTable(rows, standing) + hint;
+  return factTable(rows, frozenTimes) + hint;
 }
 
 const factText = (fact: ClockHistoryFact): string =>

@@ -44,7 +44,7 @@ import {
   fetchEarlierWrongTimes,
   type EarlierWrongTimes,
 } from '#operations/procedures/earlier-wrong-times.js';
-import { fetchStandingTimes } from '#operations/operator/standing-times.js';
+import { fetchFrozenTimes } from '#operations/operator/frozen-times.js';
 import { startFields } from '#operations/procedures/theft-start.js';
 import { warnOfLogScan } from '../audit/index.js';
 
@@ -139,7 +139,7 @@ const show = command(
       const subjectOf = await fetchSubjectNamer(connected);
       const leap = await approvedLeapTable(connected.connection);
       const isRecording = await isStolenUnitRecording(connection, inForce);
-      const standing = await fetchStandingTimes(connection);
+      const frozenTimes = await fetchFrozenTimes(connection);
       const { amendment } = doubt;
       const document = {
         ...doubtJson(doubt, leap),
@@ -153,7 +153,7 @@ const show = command(
               (each) =>
                 [
                   inForce.includes(each) ? `doubt ${id}` : 'proposed',
-                  doubtSentence(each, leap, standing),
+                  doubtSentence(each, leap, frozenTimes),
                 ] as const,
             ),
             ['concerns', [...new Set(doubts.map(subjectOf))].join(', ')],

@@ -38,7 +38,7 @@ import {
   findingsOf,
   remainingAccess,
 } from '#operations/procedures/key-compromise.js';
-import { fetchStandingTimes, type StandingTimes } from '#operations/operator/standing-times.js';
+import { fetchFrozenTimes, type FrozenTimes } from '#operations/operator/frozen-times.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import { startFields, type TheftStart } from '#operations/procedures/theft-start.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
@@ -123,7 +123,7 @@ const compromise = command(
         late,
         stillAccepted,
         found,
-        standing: await fetchStandingTimes(connected.connection),
+        frozenTimes: await fetchFrozenTimes(connected.connection),
         isRecording: await isStolenUnitRecording(connected.connection, found?.doubts ?? []),
         untold,
         files: request?.files ?? [],
@@ -154,7 +154,7 @@ interface CompromiseResult {
   /** Null if the caller has reported their own key, and can ask nothing more. */
   readonly stillAccepted: readonly string[] | null;
   readonly found: KeyFindings | null;
-  readonly standing: StandingTimes;
+  readonly frozenTimes: FrozenTimes;
   readonly isRecording: boolean | null;
   /** Devices whose unit had the key, and whose subscribers are not notified by a cluster before version 7. */
   readonly untold: readonly string[];
@@ -175,7 +175,7 @@ function printResult(
     late,
     stillAccepted,
     found,
-    standing,
+    frozenTimes,
     isRecording,
     untold,
     files,
@@ -243,7 +243,7 @@ function printResult(
             : 'give whoever used it another key: taactl client add-key, person rotate, node request-issuing; for a root, key distrust-root',
         ],
         ...(found?.doubts ?? []).map(
-          (doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap, standing)] as const,
+          (doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap, frozenTimes)] as const,
         ),
         ...(other === undefined
           ? startFields(start, leap, found?.doubts[0]?.id)

@@ -158,8 +158,8 @@ const UNKNOWN = 'unknown';
 const programOf = ({ programVersion, supportsVersion }: MemberRow): string =>
   programVersion === '' ? '-' : `${programVersion} (state machine ${supportsVersion})`;
 
-const participationText = ({ inForce, standing }: MemberRow): string =>
-  inForce ? (standing ?? UNKNOWN) || '-' : `joining${standing ? ` (${standing})` : ''}`;
+const participationText = ({ inForce, standing: role }: MemberRow): string =>
+  inForce ? (role ?? UNKNOWN) || '-' : `joining${role ? ` (${role})` : ''}`;
 
 function remarks(view: Status, unseen: string | null): string {
   const missing: readonly [string, string][] = unseen === null ? [] : [['leader', unseen]];

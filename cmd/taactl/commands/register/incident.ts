@@ -8,7 +8,7 @@ import { certificatesJson, scopeFields, certificatesTables, doubtJson } from '..
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { fetchStandingTimes, recordedTimeText } from '#operations/operator/standing-times.js';
+import { fetchFrozenTimes, recordedTimeText } from '#operations/operator/frozen-times.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import { doubtSentence } from '#operations/operator/orders/doubt-changes.js';
 import { isStolenUnitRecording } from '#operations/operator/recording-units.js';
@@ -33,8 +33,8 @@ export const incidentCommand = command(
         period,
         timeline,
       } = await investigateIncident(connected, flags.number, () => warnOfLogScan(session));
-      const standing = await fetchStandingTimes(connected.connection);
-      const records = timeline.records.map((record) => ({ ...decodeLeaf(record), standing }));
+      const frozenTimes = await fetchFrozenTimes(connected.connection);
+      const records = timeline.records.map((record) => ({ ...decodeLeaf(record), frozenTimes }));
       const cut = timeline.cut;
       const doubtful = listed?.devices ?? null;
       const leap = await approvedLeapTable(connected.connection);
@@ -74,9 +74,9 @@ export const incidentCommand = command(
               'stage',
               entry.closed === null
                 ? entry.stage
-                : `closed ${recordedTimeText(entry.closed, standing, (time) => formatUtc(time, leap))}`,
+                : `closed ${recordedTimeText(entry.closed, frozenTimes, (time) => formatUtc(time, leap))}`,
             ],
-            ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap, standing)] as const),
+            ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap, frozenTimes)] as const),
             ['in doubt', inDoubt],
             ...scopeFields(doubts, listed, leap, isRecording),
             ...(cut.length === 0

@@ -34,11 +34,11 @@ import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import {
-  fetchStandingTimes,
-  NO_STANDING_TIMES,
+  fetchFrozenTimes,
+  NO_FROZEN_TIMES,
   recordedTimeText,
-  type StandingTimes,
-} from '#operations/operator/standing-times.js';
+  type FrozenTimes,
+} from '#operations/operator/frozen-times.js';
 import { utc } from '#operations/operator/time-text.js';
 import { warnOfFiles, readDocument } from '#operations/operator/register/entry-documents.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
@@ -180,8 +180,8 @@ const list = command(
         title: 'title',
         value: (entry: EntryWithTexts) => incidents.get(entry.number) ?? titleOf(entry),
       };
-      const standing =
-        kind === 'incident' ? await fetchStandingTimes(connected.connection) : NO_STANDING_TIMES;
+      const frozenTimes =
+        kind === 'incident' ? await fetchFrozenTimes(connected.connection) : NO_FROZEN_TIMES;
       print(session, flags, { entries: sorted.map((entry) => documentOf(entry, drillDays)) }, () =>
         renderTable<EntryWithTexts>(
           [
@@ -196,7 +196,7 @@ const list = command(
                   value: ({ since }) =>
                     since === null
                       ? '-'
-                      : recordedTimeText(since, standing, (time) => utc(time).slice(0, 16)),
+                      : recordedTimeText(since, frozenTimes, (time) => utc(time).slice(0, 16)),
                 }
               : { title: 'valid until', value: (entry) => day(lastDay(entry, drillDays)) },
             { title: 'due', detail: sorted.every(({ due }) => due === null), value: ({ due }) => day(due) },
@@ -215,9 +215,9 @@ function statusText(entry: EntryWithTexts, drillDays: DrillDays): string {
   return lacks.length === 0 || status === 'closed' ? status : `${status}: no ${lacks.join(', no ')}`;
 }
 
-const recordedFields = ({ since, closed }: EntryWithTexts, standing: StandingTimes) => ({
-  since: since === null ? null : recordedTimeText(since, standing, utc),
-  closed: closed === null ? null : recordedTimeText(closed, standing, utc),
+const recordedFields = ({ since, closed }: EntryWithTexts, frozenTimes: FrozenTimes) => ({
+  since: since === null ? null : recordedTimeText(since, frozenTimes, utc),
+  closed: closed === null ? null : recordedTimeText(closed, frozenTimes, utc),
 });
 
 const show = command(
@@ -234,7 +234,7 @@ const show = command(
       const [entry = listed] = await withFiling(connected.connection, [listed]);
       const steps = await stepsOf(connected.connection, entry);
       const drillDays = await fetchDrillDays(connected);
-      const standing = await fetchStandingTimes(connected.connection);
+      const frozenTimes = await fetchFrozenTimes(connected.connection);
       const document = documentOf(entry, drillDays);
       const { documents, ...fields } = document;
       print(
@@ -246,7 +246,7 @@ const show = command(
             renderFields([
               ...Object.entries({
                 ...fields,
-                ...recordedFields(entry, standing),
+                ...recordedFields(entry, frozenTimes),
                 standing: statusText(entry, drillDays),
               }).flatMap(([name, value]) => {
                 const text = Array.isArray(value) ? value.join(', ') : String(value ?? '');
@@ -259,7 +259,7 @@ const show = command(
             ]),
             renderTable(
               [
-                { title: 'time (UTC)', value: (step) => recordedTimeText(step.recorded, standing, utc) },
+                { title: 'time (UTC)', value: (step) => recordedTimeText(step.recorded, frozenTimes, utc) },
                 { title: 'by', value: (step) => step.by },
                 { title: 'step', value: (step) => step.what },
                 { title: 'record', value: (step) => `leaf ${step.leaf}` },

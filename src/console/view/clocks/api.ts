@@ -51,7 +51,7 @@ export type ClockEvent = {
   readonly at: number;
   readonly label: string;
   /** Present if `label` is a cluster time that may have stood still. */
-  readonly isStanding?: true;
+  readonly isFrozen?: true;
 } & (
   | { readonly kind: 'transition'; readonly to: string; readonly code: string; readonly detail: string }
   | {

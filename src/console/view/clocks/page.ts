@@ -238,7 +238,7 @@ export function eventTable({ events, hasMoreEvents }: ClockHistory, language: La
       event.detail !== '' && nodeDetail(event.detail, language),
     ];
   const shown: readonly TableColumn<ClockEvent>[] = [
-    { title: say.time, cell: ({ label, isStanding }) => recordedTime(label, isStanding, language) },
+    { title: say.time, cell: ({ label, isFrozen }) => recordedTime(label, isFrozen, language) },
     { title: say.node, cell: ({ node }) => h('span', { class: 'time' }, untrustedText(node)) },
     { title: say.event, cell: what },
     { title: say.detail, cell: why },

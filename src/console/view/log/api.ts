@@ -22,7 +22,7 @@ export interface LogRecord {
   /** Null before the cluster had a time. */
   readonly time: string | null;
   /** Present if cluster time may have stood still at `time`. */
-  readonly isStanding?: true;
+  readonly isFrozen?: true;
   /** By path, such as `judgement.low`; long bytes are cut. */
   readonly fields: Readonly<Record<string, string | undefined>>;
 }

@@ -81,7 +81,7 @@ function recordTable({ language }: Visit, names: FilterOptions, records: readonl
       { title: columns.leaf, cell: ({ leaf }) => link(leaf, 'log', { leaf }) },
       {
         title: columns.time,
-        cell: ({ time, isStanding }) => time !== null && recordedTime(time, isStanding, language),
+        cell: ({ time, isFrozen }) => time !== null && recordedTime(time, isFrozen, language),
       },
       { title: columns.type, cell: ({ type }) => h('span', { class: 'kind' }, typeName(type, language)) },
       { title: columns.says, cell: (record) => describeRecord(record, names, language) },

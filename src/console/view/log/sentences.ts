@@ -126,13 +126,13 @@ export function describeRecord(
 
 /** Describes who recorded the record and when, what it refers to, and how long it is kept. */
 export function describeProvenance(
-  { fields, time: at, isStanding }: LogRecord,
+  { fields, time: at, isFrozen }: LogRecord,
   years: number | null,
   language: Language,
 ): Child {
   const say = messages[language];
   const { node = '' } = fields;
-  const recorded = isStanding === true ? say.recordedNotBefore : say.recorded;
+  const recorded = isFrozen === true ? say.recordedNotBefore : say.recorded;
   const others = references.map((name) => fields[name] ?? '').filter((leaf) => /^\d+$/.test(leaf));
   return spaced(
     [

@@ -30,7 +30,7 @@ export type Concern =
       readonly nodes: readonly string[];
       readonly last: string;
       /** Present if `last` is a cluster time that may have stood still. */
-      readonly isStanding?: true;
+      readonly isFrozen?: true;
       readonly jumpNs: number | null;
     }
   | { readonly kind: 'matter'; readonly matter: Matter }

@@ -252,7 +252,7 @@ function concernText(
       return say.disrupted(
         clockLinks(concern.nodes, language),
         concern.jumpNs === null ? null : length(concern.jumpNs),
-        recordedTime(concern.last, concern.isStanding, language),
+        recordedTime(concern.last, concern.isFrozen, language),
       );
     case 'devices': {
       const { state, count, kinds, isRemedyWaiting, closure } = concern;

@@ -37,7 +37,7 @@ export interface Entry {
   readonly title: string;
   /** For an incident: its cause, whom it concerns, and since when. */
   readonly incident: (Matter & { readonly stage: string }) | null;
-  readonly standing: (typeof statuses)[number];
+  readonly status: (typeof statuses)[number];
   readonly lacks: readonly string[];
   readonly responsible: string;
   /** The day on which it is due or ends, whichever comes first. */

@@ -49,7 +49,7 @@ const tones = {
   incomplete: 'warn',
   soon: 'warn',
   complete: 'good',
-} as const satisfies Record<Entry['standing'], Tone>;
+} as const satisfies Record<Entry['status'], Tone>;
 
 export function entryTable(visit: Visit, label: string, entries: readonly Entry[]): Child {
   const { language } = visit;
@@ -74,9 +74,9 @@ export function entryTable(visit: Visit, label: string, entries: readonly Entry[
         title: columns.status,
         cell: (entry) => [
           // An open incident needs a person even if no field of it is missing.
-          entry.incident !== null && tones[entry.standing] !== 'bad'
+          entry.incident !== null && tones[entry.status] !== 'bad'
             ? badge('warn', translate(stages, entry.incident.stage))
-            : badge(tones[entry.standing], statuses[entry.standing]),
+            : badge(tones[entry.status], statuses[entry.status]),
           entry.lacks.map((lack) => h('div', { class: 'muted' }, translate(lacks, lack))),
         ],
       },
@@ -161,7 +161,7 @@ export function open(visit: Visit): void {
       orders,
       entries,
       laboratory,
-      due: entries.filter(({ standing, incident }) => standing !== 'complete' || incident !== null),
+      due: entries.filter(({ status, incident }) => status !== 'complete' || incident !== null),
     };
   };
   const ofCriteria = (draw: typeof tasksCard): Child => {

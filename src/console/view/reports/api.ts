@@ -16,7 +16,7 @@ export interface Notice {
   /** Null if the cluster had no time yet. */
   readonly time: string | null;
   /** Present if cluster time may have stood still at `time`. */
-  readonly isStanding?: true;
+  readonly isFrozen?: true;
   /** The device that it is about, if any. */
   readonly device: { readonly id: string; readonly name: string } | null;
   /** It announces a monthly report. */

@@ -76,8 +76,7 @@ export function noticeTable({ language }: Visit, notices: readonly Notice[], isS
     [
       {
         title: say.columns.time,
-        cell: (notice) =>
-          notice.time === null ? '–' : recordedTime(notice.time, notice.isStanding, language),
+        cell: (notice) => (notice.time === null ? '–' : recordedTime(notice.time, notice.isFrozen, language)),
       },
       { title: say.columns.notice, cell: noticeBody },
       {

@@ -147,7 +147,7 @@ export function decidingPartLines(
 ): readonly Line[] {
   const alone = judged.group.find(({ device }) => device === judged.device)?.judged;
   if (alone?.answer === 'no' && judged.answer !== 'no') return [noOfOneDeviceLine(judged.device, answer)];
-  const hasDoubt = judged.doubts.standing.length > 0;
+  const hasDoubt = judged.doubts.inForce.length > 0;
   const seemsOtherwise = hasDoubt ? judged.answer === 'no' : judged.clock.vouched && !judged.covered;
   if (!seemsOtherwise) return [];
   const { en, ja } = deciding === undefined ? group : decidingParts[deciding.field];

@@ -88,7 +88,7 @@ export function doubtLines(
 ): readonly Line[] {
   const { doubts, knownAt, leapTable, record = null, stolenUnits = [], explanation } = judged;
   const date = wholeSecond(doubts.asOf ?? knownAt, leapTable);
-  const { state, standing: inForce, unproven, lifted } = doubts;
+  const { state, inForce, unproven, lifted } = doubts;
   const count = inForce.length + stolenUnits.length + (explanation?.setAside.length ?? 0);
   const label = bilingual('Doubts', '疑義');
   const none: Line = {

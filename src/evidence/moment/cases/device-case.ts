@@ -21,7 +21,7 @@ export interface DeviceCase {
   readonly claimed?: TaiInterval;
   /** The audits leave open whether a leap second preceded the token, so `moment` covers both possibilities. */
   readonly isWidened?: boolean;
-  readonly standings: DeviceStatesDuring;
+  readonly statesDuring: DeviceStatesDuring;
   /** Null if it is not asked who signed. */
   readonly signer: SignerAnswer | null;
   /** The key that signed the token, where a certificate of it is at hand, whether it is registered or not. */
@@ -47,7 +47,7 @@ export function caseOf(
   const signer = token && judgeSigner(token, around.before && deviceStates, evidence.units, verifier);
   const tokenKey =
     signer?.registered === true ? signer.unit.spki : token && signingKeyOf(token, evidence.units, verifier);
-  const asked = { ...given, standings: deviceStates, signer, tokenKey, record: null };
+  const asked = { ...given, statesDuring: deviceStates, signer, tokenKey, record: null };
   if (signer === null) return asked;
   const keyHeld = signer.registered ? 'throughout' : keyHeldDuring(deviceStates, evidence.units, tokenKey);
   return { ...asked, keyHeld };
@@ -75,7 +75,7 @@ export function sinceGateOpened(
 
 /** The devices whose evidence the answer needs if one begins with this device, sorted. */
 export function devicesLinkedTo(device: string, cases: readonly DeviceCase[]): readonly string[] {
-  const partnersOf = ({ standings }: DeviceCase): readonly string[] => standings.group;
+  const partnersOf = ({ statesDuring }: DeviceCase): readonly string[] => statesDuring.group;
   const linked = new Set([device]);
   for (const id of linked)
     for (const other of cases.filter(({ evidence }) => evidence.device === id).flatMap(partnersOf))

@@ -36,7 +36,7 @@ export function casesThatCount(cases: readonly DeviceCase[], fromLog?: FromLog):
   const hasNoHolder = fromLog?.hasNoHolder === true;
   // A copy of the log may end before the key moved to a device whose records are given too.
   const holders = cases.filter(
-    ({ keyHeld, standings }) => keyHeld !== 'notShown' && (standings.isProven || !hasNoHolder),
+    ({ keyHeld, statesDuring }) => keyHeld !== 'notShown' && (statesDuring.isProven || !hasNoHolder),
   );
   if (holders.length > 0) return groupOf(holders.reduce(newerOf), cases);
   const tokenKey = cases.find((one) => one.tokenKey !== null)?.tokenKey ?? fromLog?.tokenKey ?? null;
@@ -50,7 +50,7 @@ function groupOf({ evidence }: DeviceCase, cases: readonly DeviceCase[]): readon
   return cases.filter((one) => linked.includes(one.evidence.device));
 }
 
-const lastStateAt = ({ standings }: DeviceCase): bigint => standings.during.at(-1)?.time ?? 0n;
+const lastStateAt = ({ statesDuring }: DeviceCase): bigint => statesDuring.during.at(-1)?.time ?? 0n;
 
 const newerOf = (a: DeviceCase, b: DeviceCase): DeviceCase => (lastStateAt(b) > lastStateAt(a) ? b : a);
 

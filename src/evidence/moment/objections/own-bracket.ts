@@ -109,11 +109,11 @@ function firstOwnLeaf({ passes }: Evidence, moment: TaiInterval): number {
 /** A *routine* record is from before the moment, and shows no change, no failed audit and no wrong signer. */
 function countRoutineRecords(
   { recordLeaves }: FileContents,
-  { standings, failures, wrongSigners }: Evidence,
+  { standings: deviceStates, failures, wrongSigners }: Evidence,
   moment: TaiInterval,
 ): number {
   const findings = [...failures, ...wrongSigners].map(({ leaf }) => leaf);
-  return standings.filter(
+  return deviceStates.filter(
     ({ leaf, time, isChange }) =>
       recordLeaves.includes(leaf) && time <= moment.earliest && !isChange && !findings.includes(leaf),
   ).length;

@@ -81,13 +81,13 @@ export interface NeededEvidence {
  * Whether the token may be of a partner whom the evidence does not name. That does not matter for a token on record, whose list names its
  * device, or for a question about a time.
  */
-const mayBeOfUnknownPartner = ({ signer, record, standings }: DeviceCase): boolean =>
-  signer !== null && record?.recorded !== true && standings.mayHidePartner;
+const mayBeOfUnknownPartner = ({ signer, record, statesDuring }: DeviceCase): boolean =>
+  signer !== null && record?.recorded !== true && statesDuring.mayHidePartner;
 
 /** Whether the token may be of such a partner, or the key may have moved or been renewed by records that the evidence lacks. */
 export function mayBeOfUnknownDevice(asked: DeviceCase): boolean {
-  const { signer, standings, keyHeld } = asked;
-  return signer !== null && (!standings.isProven || keyHeld === 'partly' || mayBeOfUnknownPartner(asked));
+  const { signer, statesDuring, keyHeld } = asked;
+  return signer !== null && (!statesDuring.isProven || keyHeld === 'partly' || mayBeOfUnknownPartner(asked));
 }
 
 /**
@@ -127,8 +127,8 @@ function recordsNeededForNo(asked: DeviceCase): NeededEvidence | null {
 function namesEveryPartner(files: readonly FileContents[], asked: DeviceCase): boolean {
   const { evidence, moment } = asked;
   const states = evidence.standings.filter(({ leaf }) => files.some(({ leaves }) => leaves.includes(leaf)));
-  const standings = deviceStatesDuring(states, auditsAround(evidence.passes, moment), moment);
-  return !mayBeOfUnknownPartner({ ...asked, standings });
+  const statesDuring = deviceStatesDuring(states, auditsAround(evidence.passes, moment), moment);
+  return !mayBeOfUnknownPartner({ ...asked, statesDuring });
 }
 
 /** Checkpoints are dated in whole seconds, rounded down. */
@@ -143,12 +143,12 @@ function neededDate({ doubts, moment }: DeviceCase): TaiNs {
 
 /** Whether a checkpoint or a record in these files is from after the moment. */
 function reachesPast(files: readonly FileContents[], asked: DeviceCase): boolean {
-  const { passes, failures, restrictions, standings } = asked.evidence;
+  const { passes, failures, restrictions, standings: deviceStates } = asked.evidence;
   const isGiven = ({ leaf }: { readonly leaf: number }): boolean =>
     files.some(({ leaves }) => leaves.includes(leaf));
   const recorded = [
     ...passes.filter(isGiven).flatMap((pass) => [endOf(pass), pass.issued]),
-    ...[...failures, ...standings].filter(isGiven).flatMap(({ time }) => time ?? []),
+    ...[...failures, ...deviceStates].filter(isGiven).flatMap(({ time }) => time ?? []),
     ...restrictions.filter(isGiven).map(({ from, by = from }) => by),
   ];
   if (recorded.some((time) => time >= asked.moment.latest)) return true;

@@ -18,7 +18,7 @@ export interface DeviceFacts {
    */
   readonly parts: readonly PartAnswer[];
   /**
-   * `standing` has the doubts that apply to the token. A stolen key, a node's faulty clock and a recovery cause doubts
+   * `inForce` has the doubts that apply to the token. A stolen key, a node's faulty clock and a recovery cause doubts
    * (../../doubts/causes.ts). So can a failed audit, for the time since the last pass (../../doubts/open-lease-runs.ts).
    */
   readonly doubts: Findings;
@@ -62,7 +62,7 @@ export function alteredToken({ parts }: DeviceFacts): Decision | null {
  */
 export function otherDevice({ isOfOtherDevice, doubts }: DeviceFacts): Decision | null {
   if (!isOfOtherDevice) return null;
-  return { answer: doubts.standing.length > 0 ? 'inDoubt' : 'notShown' };
+  return { answer: doubts.inForce.length > 0 ? 'inDoubt' : 'notShown' };
 }
 
 /**
@@ -71,7 +71,7 @@ export function otherDevice({ isOfOtherDevice, doubts }: DeviceFacts): Decision 
  * Example: the log shows a stop at 09:59:20, and a recovery lost the records from 09:59:30 on. The answer is In doubt.
  */
 export function lostRecords({ doubts }: DeviceFacts): Decision | null {
-  return doubts.standing.some(({ cause }) => cause === 'recovery') ? { answer: 'inDoubt' } : null;
+  return doubts.inForce.some(({ cause }) => cause === 'recovery') ? { answer: 'inDoubt' } : null;
 }
 
 /**
@@ -98,8 +98,8 @@ export function noFromLog(facts: DeviceFacts): Decision | null {
  *
  * Example: both audits around the token passed, but their node's clock was later reported as faulty. The answer is In doubt.
  */
-export function standingDoubt(facts: DeviceFacts): Decision | null {
-  if (facts.doubts.standing.length === 0) return null;
+export function doubtInForce(facts: DeviceFacts): Decision | null {
+  if (facts.doubts.inForce.length === 0) return null;
   return hasUnprovenNo(facts) ? { answer: 'inDoubt', ...facts.neededForNo } : { answer: 'inDoubt' };
 }
 

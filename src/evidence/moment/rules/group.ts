@@ -81,7 +81,7 @@ export function noForAll(facts: GroupFacts): GroupDecision | null {
  * Example: host A is sound, but the key of its running partner was reported stolen. The answer is In doubt.
  */
 export function doubtAboutOne(facts: GroupFacts): GroupDecision | null {
-  const doubted = facts.members.filter(isOpen).filter(({ judged }) => judged.doubts.standing.length > 0);
+  const doubted = facts.members.filter(isOpen).filter(({ judged }) => judged.doubts.inForce.length > 0);
   // A doubt in force gives the reason, rather than one that is only proposed.
   const decider = doubted.find(({ judged }) => judged.doubts.awaitsDecision !== true) ?? doubted[0];
   if (decider === undefined) return null;

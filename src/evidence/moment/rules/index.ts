@@ -22,7 +22,7 @@ export const deviceRules = [
   device.lostRecords,
   device.provenNo,
   device.noFromLog,
-  device.standingDoubt,
+  device.doubtInForce,
   device.prematureNo,
   device.openQuestion,
   device.unexplainedCause,

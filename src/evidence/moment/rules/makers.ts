@@ -48,9 +48,9 @@ export function recordedToken({ token, cases, lists, verifier }: MakerFacts): Ca
  * group answers instead. That needs proof. Otherwise somebody who dislikes the device's answer could leave out a record, and get the
  * group's answer.
  */
-const isShownToLackUnit = ({ signer, standings }: DeviceCase): boolean =>
+const isShownToLackUnit = ({ signer, statesDuring }: DeviceCase): boolean =>
   signer?.registered === false &&
-  standings.isProven &&
+  statesDuring.isProven &&
   signer.because !== 'UNITS_NOT_GIVEN' &&
   signer.because !== 'NO_AUDIT_BEFORE';
 

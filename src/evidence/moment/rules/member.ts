@@ -44,7 +44,7 @@ export function ownYes({ judged }: MemberFacts): Clearance | null {
  * Example: the standby was off at 10:00, but its clock is known to have written times around 10:00. It is not cleared.
  */
 export function doubtedMember({ doubts }: MemberFacts): Clearance | null {
-  return doubts.standing.length > 0 ? NOT_CLEARED : null;
+  return doubts.inForce.length > 0 ? NOT_CLEARED : null;
 }
 
 /**

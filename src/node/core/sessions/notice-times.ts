@@ -9,7 +9,7 @@
  */
 
 import type { Ledger } from '#audit/ledger.js';
-import { examineSameTime, type RecordedTime } from '#reporting/notices/recorded-time.js';
+import { findSameTimeRecords, type RecordedTime } from '#reporting/notices/recorded-time.js';
 import type { NoticeRecord } from '#reporting/notices/values.js';
 import type { ContainedFaults } from '../health/contained-faults.js';
 
@@ -56,7 +56,7 @@ export class NoticeTimes {
     const end = Math.min(ledger.size, leaf + 1 + reach);
     const isAtEndOfLog = end === ledger.size;
     ledger.leaves(start, end - start, (_error, leaves) => {
-      const found = leaves && this.#faults.attempt(JUDGING, () => examineSameTime(leaves, leaf - start));
+      const found = leaves && this.#faults.attempt(JUDGING, () => findSameTimeRecords(leaves, leaf - start));
       const isBeginningSeen = start === 0 || found?.isBeginningSeen === true;
       if (found === undefined || found === null) done('mayBeLater');
       else if (found.showsOutage) settle('notBefore');

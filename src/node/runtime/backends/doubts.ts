@@ -99,7 +99,10 @@ export class NodeDoubtsBackend implements DoubtsBackend {
       historyUnknownUntil !== undefined &&
       this.#node.stateMachine
         .devices()
-        .some(({ standing, wrongTokens }) => (standing?.lastFailure ?? 0) > 0 || wrongTokens !== undefined)
+        .some(
+          ({ standing: history, wrongTokens }) =>
+            (history?.lastFailure ?? 0) > 0 || wrongTokens !== undefined,
+        )
     );
   }
 

@@ -238,7 +238,7 @@ export class IntegrityMonitor {
     try {
       await this.#save();
       for (const piece of pieces) {
-        if (this.#isCurrent()) await this.#examine(piece);
+        if (this.#isCurrent()) await this.#checkAndRepair(piece);
         if (!this.#isCurrent()) this.suspect(piece);
       }
       if (isSliceDue) await this.#scrubSlice();
@@ -296,7 +296,7 @@ export class IntegrityMonitor {
         ...piecesAt(state.nextBundle, core.ledger.size),
         ...(documents.get(state.nextBundle) ?? []),
       ])
-        await this.#examine(piece);
+        await this.#checkAndRepair(piece);
       if (!this.#isCurrent()) return;
       state.nextBundle += 1;
       const factor = isSalvaged ? PAUSE_FACTOR.afterRebuild : PAUSE_FACTOR.usual;
@@ -305,7 +305,7 @@ export class IntegrityMonitor {
     this.#isFetching = false;
     this.#sliceDueMs = performance.now() + periodMs / SLICES_PER_PASS;
     if (state.nextBundle < bundles || isSalvaged) return;
-    await this.#examine({ kind: 'state' });
+    await this.#checkAndRepair({ kind: 'state' });
     Object.assign(state, { passStartedMs: Date.now(), nextBundle: 0 });
     const message = `the ledger and all documents have been read; damaged pieces that remain: ${this.#damaged.length}`;
     logger.notify({ severity: 'info', code: 'SCRUB_DONE', message });
@@ -323,12 +323,12 @@ export class IntegrityMonitor {
     return byBundle;
   }
 
-  async #examine(piece: Piece): Promise<void> {
+  async #checkAndRepair(piece: Piece): Promise<void> {
     try {
       const named = (await this.#repair.check(piece)) ?? (await this.#confirmAndRepair(piece));
       if (named === null) return;
       if (this.#forget(piece) && this.#state.incident !== null) this.#state.incident.repaired += 1;
-      for (const body of named) await this.#examine(body);
+      for (const body of named) await this.#checkAndRepair(body);
     } catch (error) {
       if (!(error instanceof LedgerError) || error.piece === null) throw error;
       if (!this.#isCurrent()) return;

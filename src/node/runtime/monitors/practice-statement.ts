@@ -92,7 +92,7 @@ export class PracticeMonitor {
 
   async #check(isFirst = false): Promise<void> {
     // A disk that cannot be read has an alarm of its own.
-    const examined = await this.#examine().catch(() => this.#examined);
+    const examined = await this.#checkPractice().catch(() => this.#examined);
     if (this.#closed.signal.aborted) return;
     this.#timer = setTimeout(() => void this.#check(), this.#timing.checkInterval);
     const hasChanged = !isFirst && JSON.stringify(examined) !== JSON.stringify(this.#examined);
@@ -101,7 +101,7 @@ export class PracticeMonitor {
     if (hasChanged) this.#node.changed();
   }
 
-  async #examine(): Promise<ExaminedPractice | undefined> {
+  async #checkPractice(): Promise<ExaminedPractice | undefined> {
     const entry = practiceEntry(this.#node.stateMachine().register());
     if (entry === undefined) return undefined;
     if (entry.changed !== this.#registered?.step) {

@@ -28,7 +28,7 @@ export class RebuildSpaceMonitor {
       await this.#requireSpace();
       this.#alarm.update(null);
     } catch (error) {
-      // A check that could not be made leaves the last finding standing.
+      // A check that could not be made leaves the last finding in place.
       if (error instanceof StoreError)
         this.#alarm.update(
           `${error.what}; see df -h. Once you have enlarged the volume, run sudo systemctl reload taad`,

@@ -118,7 +118,7 @@ async function askCa(
     return { is: 'unknown', why: [lack, ...failures].join('; ') };
   }
   for (const url of webAddresses(crlAddresses(unit))) await add(url);
-  const { revocations, reports } = new StampValidator(trusted, data).standingOf(unit);
+  const { revocations, reports } = new StampValidator(trusted, data).revocationStateOf(unit);
   const revocation = revocations.find(isCompromise) ?? revocations[0];
   if (revocation !== undefined) return { is: 'revoked', revocation };
   const end = Math.max(...reports.map(currentUntil));

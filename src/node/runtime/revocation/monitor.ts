@@ -126,7 +126,7 @@ export class RevocationMonitor {
       this.#schedules.set(about, { dueAt: now + RETRY_S, failingSince });
       if (now - failingSince < UNREAD_DAYS * DAY_S) return;
       const message = `the CRL of ${describe(unit)} has not been read for ${UNREAD_DAYS} days or more: ${answer.why}`;
-      if (this.#standing(UNREAD, about)?.message !== message)
+      if (this.#openFinding(UNREAD, about)?.message !== message)
         this.#options.findings.notify({ severity: 'warning', code: 'UNIT_CRL_UNREAD', about, message });
       return;
     }
@@ -199,17 +199,17 @@ export class RevocationMonitor {
       .some(({ key, serial }) => serial === certificate.serial && equalBytes(key, ownKey));
   }
 
-  #standing(code: string, about: string) {
+  #openFinding(code: string, about: string) {
     return this.#options.findings.active(code).find((finding) => finding.about === about);
   }
 
   #kindOf(code: string, about: string): string | undefined {
-    return this.#standing(code, about)?.data[0];
+    return this.#openFinding(code, about)?.data[0];
   }
 
   #end(code: string, about: string): void {
     if (code === REVOKED) this.#raised.delete(about);
-    if (this.#standing(code, about) !== undefined) this.#options.findings.notify(calledOff(code, about));
+    if (this.#openFinding(code, about) !== undefined) this.#options.findings.notify(calledOff(code, about));
   }
 }
 

@@ -18,7 +18,7 @@ import {
   type DatedAudit,
 } from '#evidence/moment/audits.js';
 import { restrictionKindOf, STOPS_SETTLE_AFTER } from '#evidence/moment/restriction.js';
-import { needsLaterRecord } from '#evidence/moment/standing-time.js';
+import { needsLaterRecord } from '#evidence/moment/frozen-time.js';
 import {
   readLapse,
   readDeviceState,
@@ -73,7 +73,7 @@ export class BracketSearch {
   /** Sorted by audit number. */
   readonly audits: FoundAudit[] = [];
   /** In the order of the log, once `read` has ended. */
-  readonly standings: FoundDeviceState[] = [];
+  readonly deviceStates: FoundDeviceState[] = [];
   /** Leaves of failed audits, of stops, releases and changes of keys, and of acknowledged stops. */
   readonly failures: number[] = [];
   readonly restrictions: number[] = [];
@@ -128,10 +128,10 @@ export class BracketSearch {
       if (this.#take(leaf) && this.nearest.inForce !== null && this.#hasUnit('before')) break;
       if (this.#isLongLapse(leaf) || commonOf(leaf.record).type === 'registration') break;
     }
-    this.standings.reverse();
+    this.deviceStates.reverse();
     const isSatisfied = (): boolean =>
       this.#isPastLastAudit(lastSequence) ||
-      (this.standings.at(-1)?.time ?? 0n) > moment.latest + STOPS_SETTLE_AFTER;
+      (this.deviceStates.at(-1)?.time ?? 0n) > moment.latest + STOPS_SETTLE_AFTER;
     for await (const leaf of search.records({ start, end: size, isSatisfied })) {
       if (
         commonOf(leaf.record).device === device &&
@@ -148,7 +148,7 @@ export class BracketSearch {
 
   #isPastLastAudit(lastSequence: number): boolean {
     // From version 8 on, a `standing` record follows the last audit within a day.
-    const last = this.standings.at(-1);
+    const last = this.deviceStates.at(-1);
     const awaitsDeviceState = last?.changes != null && last.time < this.moment.latest;
     return this.#newest >= lastSequence && !awaitsDeviceState;
   }
@@ -175,7 +175,7 @@ export class BracketSearch {
   #take({ index, record }: DecodedLeaf): boolean {
     const { type = '', time = 0n } = commonOf(record);
     const deviceState = readDeviceState(record, index);
-    if (deviceState !== null) this.standings.push({ ...deviceState, lapse: readLapse(record) });
+    if (deviceState !== null) this.deviceStates.push({ ...deviceState, lapse: readLapse(record) });
     this.hasRecordingUnit ||= deviceState !== null && recordingKeysIn(record).length > 0;
     if (type === 'stopAcknowledgement') this.acknowledgements.push({ leaf: index, time });
     if (restrictionKindOf(record) !== undefined) {

@@ -106,7 +106,7 @@ export class BracketBuilder {
     const log = this.#log;
     const size = await log.size();
     const found = await this.#locate(when, size, options);
-    const { moment, standings } = found;
+    const { moment, deviceStates } = found;
     const [main, further] = selectAudits(found);
     const audits = [...main, ...further].map(({ records }) => records);
     const later = await laterRecords(log, this.#newSearch(), found, size);
@@ -122,7 +122,7 @@ export class BracketBuilder {
     return {
       ...(await this.#prove(published, { main, further, indexes, units: unitHashes(found), moment })),
       tokens: options.token && found.hasRecordingUnit ? await this.lists.fileOf(options.token) : null,
-      namesGroup: standings.findLast(({ time }) => time <= moment.earliest)?.changes != null,
+      namesGroup: deviceStates.findLast(({ time }) => time <= moment.earliest)?.changes != null,
     };
   }
 
@@ -258,7 +258,7 @@ function recordsAround(found: BracketSearch): readonly number[] {
   const failures = [nearest.inForce, nearest.before, chosen.before].map((audit) =>
     failed.find((leaf) => leaf > (leafOf(audit) ?? -1)),
   );
-  const deviceStates = found.standings.filter(({ changes }) => changes !== null);
+  const deviceStates = found.deviceStates.filter(({ changes }) => changes !== null);
   const earlier = deviceStates.filter(({ time }) => time <= moment.earliest);
   const later = deviceStates.filter(({ time }) => time >= moment.latest);
   const isChange = (deviceState: FoundDeviceState): boolean => deviceState.isChange;
@@ -283,11 +283,11 @@ function recordsAround(found: BracketSearch): readonly number[] {
 function datingRecords({
   undated,
   acknowledgements,
-  standings,
+  deviceStates,
   moment,
 }: BracketSearch): readonly DatedLeaf[] {
   if (undated.length === 0) return [];
-  const candidates = [...acknowledgements, ...standings]
+  const candidates = [...acknowledgements, ...deviceStates]
     .filter(({ time }) => time <= moment.earliest)
     .sort((a, b) => a.leaf - b.leaf);
   return undated.flatMap(
@@ -310,10 +310,10 @@ async function laterRecords(
     ? before
     : (inForce ?? audits.find(({ issued }) => issued <= moment.latest) ?? null);
   if (first === null) return [];
-  const { standing, index } = first.records.measured;
+  const { standing: history, index } = first.records.measured;
   const end = await reader.firstAt(settlesAt(moment, isByToken ? (after?.measured ?? null) : null), size);
-  if (standing === null) return restrictionsUntil(search, index, end);
-  const from = { index, restrictions: standing.restrictions };
+  if (history === null) return restrictionsUntil(search, index, end);
+  const from = { index, restrictions: history.restrictions };
   const settlement = await findSettlement(search, end, size);
   if (settlement === null) return restrictionsAfter(search, from, end);
   const to = { index: settlement.leaf, restrictions: settlement.restrictions };
@@ -339,9 +339,14 @@ function divideRecords(
 }
 
 /** The hash of the units that the audit before the moment names, and then those of the other lists that counted during the moment. */
-function unitHashes({ chosen, nearest, standings, moment }: BracketSearch): readonly (Uint8Array | null)[] {
-  const start = standings.findLastIndex(({ time }) => time <= moment.earliest);
-  const during = standings.filter(
+function unitHashes({
+  chosen,
+  nearest,
+  deviceStates,
+  moment,
+}: BracketSearch): readonly (Uint8Array | null)[] {
+  const start = deviceStates.findLastIndex(({ time }) => time <= moment.earliest);
+  const during = deviceStates.filter(
     ({ time, changes }, i) => i >= start && time <= moment.latest && changes !== null,
   );
   const ofAudits = [chosen, nearest].map(({ before }) => before?.records.measured.standing);

@@ -388,6 +388,6 @@ export const embedDoubts = (
   doubts: Uint8Array,
   judged: JudgedMoment | MomentRefusal,
 ): Uint8Array =>
-  judged.ok && judged.doubts.standing.length > 0
+  judged.ok && judged.doubts.inForce.length > 0
     ? encodeBracket({ ...decodeBracket(bracket), doubts })
     : bracket;

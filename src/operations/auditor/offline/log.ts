@@ -112,11 +112,11 @@ async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
     genesis: verifyGenesis(directory.genesis, nodeVerifier).genesis,
     genesisFile: directory.genesis,
     published,
-    devices: stateMachine.devices().map(({ id, identity, tokenAudit, standing }) => ({
+    devices: stateMachine.devices().map(({ id, identity, tokenAudit, standing: history }) => ({
       device: id,
       identity,
       byToken: tokenAudit !== undefined,
-      units: standing?.units ?? null,
+      units: history?.units ?? null,
     })),
     ...ledgerLog(ledger, {
       // The store gives the first checkpoint of a size, and a caller that names no size wants the newest.

@@ -20,15 +20,15 @@ import type { ClockHistory } from '#evidence/doubts/earlier-versions/clock-histo
 import { correctedPeriod } from '#evidence/doubts/decisions.js';
 import { withoutProposed } from '#evidence/doubts/proposals.js';
 import type { OrderChange } from './changes.js';
-import { NO_STANDING_TIMES } from '../standing-times.js';
+import { NO_FROZEN_TIMES } from '../frozen-times.js';
 
 export const periodText = ({ since, until }: DoubtPeriod, leap: LeapTable): string =>
   `${since === null ? 'any time' : `since ${formatUtc(since, leap)}`} until ${isOpenEnded({ until }) ? 'the clock is shown right' : formatUtc(until, leap)}`;
 
 /** For example "the key of the device was reported as stolen: since S until U, reported at R". */
-export function doubtSentence(doubt: Doubt, leap: LeapTable, standing = NO_STANDING_TIMES): string {
+export function doubtSentence(doubt: Doubt, leap: LeapTable, frozenTimes = NO_FROZEN_TIMES): string {
   const when = (time: TaiNs): string =>
-    `${standing.has(time) ? 'not before' : 'at'} ${formatUtc(time, leap)}`;
+    `${frozenTimes.has(time) ? 'not before' : 'at'} ${formatUtc(time, leap)}`;
   const { node, reported, amendment } = doubt;
   const said = `${causeTitle('doubt', causeCodeOf(doubt), 'en')}${node === null ? '' : ` (${node})`}: ${periodText(doubt, leap)}, reported ${when(reported)}`;
   return amendment === null ? said : `${said}; ${amendmentKindOf(doubt)} ${when(amendment.time)}`;

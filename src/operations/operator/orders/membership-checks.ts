@@ -144,7 +144,7 @@ export function requireTransferPossible(answers: readonly StatusAnswer[], succes
   if (successor === null || !isLeader(view)) return;
   const voters = view.nodes
     .filter(
-      ({ node, standing, recentlyActive }) => standing === 'voter' && recentlyActive && node !== view.node,
+      ({ node, standing: role, recentlyActive }) => role === 'voter' && recentlyActive && node !== view.node,
     )
     .map(({ node }) => node);
   if (successor === view.node) throw usageError(`${successor} leads already; name another voter, or none`);

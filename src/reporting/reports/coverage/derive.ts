@@ -88,7 +88,8 @@ async function statementOf(
   const window = windowOf(day);
   const evidence = histories.map((history) => history.wholeEvidence());
   const lists: UnitList[] = [];
-  for (const { standings } of evidence) lists.push(...(await listsDuring(log, standings, window)));
+  for (const { standings: deviceStates } of evidence)
+    lists.push(...(await listsDuring(log, deviceStates, window)));
   const slices = slicesOf(evidence, window);
   const units: UnitCoverage[] = [];
   for (const unit of distinct(
@@ -105,7 +106,9 @@ async function statementOf(
       errorClass,
     } = await coveredPeriods({ device, histories, unit, isRegisteredIn }, slices, log.pause);
     const registrations = registrationsIn(withKey, isOfKey);
-    const isRecording = evidence.some(({ standings }) => isRecordingKey(standings, sha256(unit.spki)));
+    const isRecording = evidence.some(({ standings: deviceStates }) =>
+      isRecordingKey(deviceStates, sha256(unit.spki)),
+    );
     const grounds = isRecording ? ({ recording: true, bases: [] } as const) : { bases };
     for (const kind of distinct(found, kindOf)) {
       const periods = found.filter((period) => kindOf(period) === kindOf(kind));

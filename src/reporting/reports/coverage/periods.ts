@@ -58,7 +58,7 @@ function edgesOf({
   passes,
   failures,
   restrictions,
-  standings,
+  standings: deviceStates,
   acknowledgements,
 }: Evidence): readonly bigint[] {
   const limits = [...new Set(passes.map(({ bundle }) => bundle.statement.limits.offset))];
@@ -72,7 +72,7 @@ function edgesOf({
     ]),
     ...failures.flatMap(({ time }) => time ?? []),
     ...restrictions.flatMap(({ from }) => limits.map((limit) => from - limit)),
-    ...[...standings.filter(({ isChange }) => isChange), ...acknowledgements].map(({ time }) => time),
+    ...[...deviceStates.filter(({ isChange }) => isChange), ...acknowledgements].map(({ time }) => time),
   ];
 }
 
@@ -160,7 +160,7 @@ function caseFor({ unit, isRegisteredIn }: Subject, evidence: Evidence, moment: 
     evidence,
     doubts: NO_DOUBTS,
     moment,
-    standings: deviceStates,
+    statesDuring: deviceStates,
     signer: isRegistered
       ? { registered: true, unit }
       : { registered: false, because: 'REGISTRATION_UNCLEAR' },

@@ -11,7 +11,7 @@ import { timeBeforeFirstAudit, withLateStart } from './first-audit.js';
 import { reportMessagesIn, type ReportMessages } from './messages.js';
 import { safeNames, type ReportNames } from './names.js';
 import { cutOut, serviceEndsOf, type ServiceEnd } from './service-end.js';
-import { recordedLabels } from './standing-time.js';
+import { recordedLabels } from './frozen-time.js';
 
 export interface RenderContext {
   /** Without the time in which a TSA was not owed the service. The time before a TSA's first audit has the cause `notStarted`. */

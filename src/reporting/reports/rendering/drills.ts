@@ -6,7 +6,7 @@
 import type { DeviceReport, ReportedConcern, Span, UnservedCause } from '../core/format.js';
 import type { RenderContext } from './context.js';
 import { cutOut, lengthOfSpans } from './service-end.js';
-import { timeWithoutClock } from './standing-time.js';
+import { timeWithoutClock } from './frozen-time.js';
 
 /** The causes of time without service that the pages name. */
 export type ShownCause = UnservedCause | 'drill' | 'noClock';

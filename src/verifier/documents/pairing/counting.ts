@@ -16,7 +16,7 @@ import { hexOf } from '#base/bytes.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import { checkSignature } from '#evidence/time-stamp-token.js';
-import { examineDocument, type Examination, type Examined } from '../examine.js';
+import { findStampsOfDocument, type StampSearch, type FoundStamps } from '../document-stamps.js';
 import { MAX_SIGNATURES } from '../limits.js';
 import { baseName } from '../names.js';
 import { outcomes } from '../outcomes.js';
@@ -28,7 +28,7 @@ import type { CopyFinder } from './copies.js';
 import type { Link } from './detached.js';
 import type { Digests } from './digests.js';
 
-export interface Candidates extends Omit<Examination, 'chooseLinks'> {
+export interface Candidates extends Omit<StampSearch, 'chooseLinks'> {
   readonly isOutsider: (link: Link) => boolean;
   /** The stamp files of identical documents. They are tried if no other stamp file dates the document. */
   readonly linksOfCopy: CopyFinder | null;
@@ -39,18 +39,18 @@ export interface Candidates extends Omit<Examination, 'chooseLinks'> {
 }
 
 export interface Counted {
-  readonly examined: Examined;
+  readonly examined: FoundStamps;
   readonly links: readonly Link[];
   /** The times of the stamps that match the document, if some of them may not count. */
   readonly matchingTimes?: readonly TaiNs[];
 }
 
 /** @param judge is asked only if the stamps of a document may disagree @throws only what `judge` throws */
-export const examineCountingStamps = (
+export const findCountingStamps = (
   candidates: Candidates,
   digests: Digests,
   judge: Judge,
-): Promise<Counted> => new StampChoice(candidates, digests, judge).examine();
+): Promise<Counted> => new StampChoice(candidates, digests, judge).find();
 
 /** What one stamp file, or one stamp inside the document, says if it is taken alone. */
 interface Voice extends Pick<JudgedDocument, 'integrity' | 'answer'> {
@@ -64,7 +64,7 @@ interface GoodStamp {
   readonly warningCount: number;
 }
 
-type Part = Pick<Examined, 'findings' | 'warnings'> & Pick<Voice, 'link'>;
+type Part = Pick<FoundStamps, 'findings' | 'warnings'> & Pick<Voice, 'link'>;
 
 const isGood = ({ integrity }: Pick<Voice, 'integrity'>): boolean => integrity === 'unchanged';
 const isBroken = ({ integrity, hasStamp }: Voice): boolean => integrity === 'altered' || !hasStamp;
@@ -101,9 +101,9 @@ class StampChoice {
     this.#judge = judge;
   }
 
-  async examine(): Promise<Counted> {
+  async find(): Promise<Counted> {
     const { links: paired, isOutsider, bareLinks = [] } = this.#candidates;
-    await this.#examineFirst();
+    await this.#findFirstStamps();
     if (this.#first.examined.isUnread === true) return { ...this.#first, links: paired };
     if (!this.#mayDisagree()) return this.#first;
 
@@ -112,7 +112,7 @@ class StampChoice {
       choice = await this.#choose([...paired, ...this.#ofCopies]);
     const { links, mismatched } = choice;
     const signatures = this.#goodOwnStamp === null ? bareLinks : bareLinks.filter((one) => !isOutsider(one));
-    const examined = await this.#examineWith(links, signatures);
+    const examined = await this.#findStampsWith(links, signatures);
     const warnings = mismatched
       .filter(({ claimsDocument }) => claimsDocument === true)
       .map(({ stampFile }) => stampMismatch(baseName(stampFile.name)));
@@ -128,10 +128,10 @@ class StampChoice {
     };
   }
 
-  async #examineFirst(): Promise<void> {
+  async #findFirstStamps(): Promise<void> {
     const { file, links: paired, linksOfCopy } = this.#candidates;
     let links = paired;
-    const chooseLinks: Examination['chooseLinks'] = async (_paired, source) => {
+    const chooseLinks: StampSearch['chooseLinks'] = async (_paired, source) => {
       const known = new Set(paired.map(({ stampFile }) => stampFile));
       const ofCopies = (await linksOfCopy?.(file, source)) ?? [];
       this.#ofCopies = ofCopies.filter(({ stampFile }) => !known.has(stampFile));
@@ -139,7 +139,7 @@ class StampChoice {
       links = all.length > MAX_SIGNATURES ? [] : all;
       return links;
     };
-    const examined = await examineDocument({ ...this.#candidates, chooseLinks }, this.#digests);
+    const examined = await findStampsOfDocument({ ...this.#candidates, chooseLinks }, this.#digests);
     this.#first = { examined, links };
   }
 
@@ -242,7 +242,7 @@ class StampChoice {
       const isExamined = batch.every((link) => this.#first.links.includes(link));
       const { findings, signatures = [] } = isExamined
         ? this.#first.examined
-        : await this.#examineWith(batch, []);
+        : await this.#findStampsWith(batch, []);
       for (const link of batch) {
         const own = findings.filter((finding) => finding.link === link);
         const warnings = signatures.filter((one) => one.link === link).flatMap(warningsOfSignature);
@@ -251,7 +251,7 @@ class StampChoice {
     }
   }
 
-  async #examineWith(links: readonly Link[], bareLinks: readonly Link[]): Promise<Examined> {
+  async #findStampsWith(links: readonly Link[], bareLinks: readonly Link[]): Promise<FoundStamps> {
     const first = this.#first;
     const isSame =
       links.length === first.links.length &&
@@ -259,7 +259,7 @@ class StampChoice {
       bareLinks.length === (this.#candidates.bareLinks?.length ?? 0);
     return isSame
       ? first.examined
-      : examineDocument({ ...this.#candidates, links, bareLinks }, this.#digests);
+      : findStampsOfDocument({ ...this.#candidates, links, bareLinks }, this.#digests);
   }
 
   #judgePart({ findings, warnings = [] }: Omit<Part, 'link'>): Promise<JudgedDocument> {

@@ -2,7 +2,7 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import type { Reason } from '#evidence/reasons/reason.js';
-import { examineSignatures } from '../signatures/cades.js';
+import { checkSignatures } from '../signatures/cades.js';
 import type { Digests } from './digests.js';
 import { recallWith } from '../memory.js';
 import { gravest, outcomeOfError, outcomes, unstampedBytes } from '../outcomes.js';
@@ -14,7 +14,7 @@ import { Content, sliceOf, withSource, type ByteSource, type DocumentFile } from
 import { imprintOf, readStampFile, type StampFile } from '../stamp-file.js';
 import {
   compareDigest,
-  examineToken,
+  checkStampToken,
   isFinding,
   weakHash,
   type Found,
@@ -58,13 +58,13 @@ const read = async (file: DocumentFile): Promise<StampFile> =>
   };
 
 /** Never throws, whatever the files hold. @param document or why it cannot be read */
-export async function examineLink(link: Link, document: OpenDocument | Outcome): Promise<readonly Found[]> {
+export async function checkLink(link: Link, document: OpenDocument | Outcome): Promise<readonly Found[]> {
   const { stampFile, via = stampFile } = link;
   const examining =
     'answer' in document
-      ? read(stampFile).then((file) => examineStampFile(file, document))
+      ? read(stampFile).then((file) => checkStampFile(file, document))
       : recallWith(document.file, 'stamp file', [stampFile, via], async () =>
-          examinePair(await read(stampFile), link, document),
+          checkPair(await read(stampFile), link, document),
         );
   const findings = await examining.catch((error: unknown): readonly Found[] => [outcomeOfError(error)]);
   return findings.map((finding) => ({
@@ -75,16 +75,16 @@ export async function examineLink(link: Link, document: OpenDocument | Outcome):
 }
 
 /** @param subject is used unless the file holds its document @throws DerError, LimitError, ReadError */
-export async function examineStampFile(
+export async function checkStampFile(
   file: StampFile,
   subject: Subject,
   fault: Outcome | null = null,
 ): Promise<readonly Found[]> {
   if (file.is === 'unreadable') return [file.outcome];
   if (file.is === 'token')
-    return [await examineToken('token', file.bytes, (imprint) => compareDigest(imprint, subject))];
+    return [await checkStampToken('token', file.bytes, (imprint) => compareDigest(imprint, subject))];
   const { data, trailingBytes } = file;
-  const findings = await examineSignatures(
+  const findings = await checkSignatures(
     data,
     data.content === null ? subject : new Content([data.content]),
     fault,
@@ -94,23 +94,19 @@ export async function examineStampFile(
     : [...findings, unstampedBytes(trailingBytes)];
 }
 
-async function examinePair(
-  file: StampFile,
-  { via }: Link,
-  document: OpenDocument,
-): Promise<readonly Found[]> {
+async function checkPair(file: StampFile, { via }: Link, document: OpenDocument): Promise<readonly Found[]> {
   if (file.is === 'unreadable') return [file.outcome];
   if (file.is === 'cades') {
     const { content, fault, revisionEnd, remarks } =
       (await signedContent(file.data, document)) ?? wholeDocument(document);
-    return (await examineStampFile(file, content, fault)).map((finding) => ({
+    return (await checkStampFile(file, content, fault)).map((finding) => ({
       ...finding,
       revisionEnd,
       remarks,
     }));
   }
   let comparison: Comparison = { fault: null };
-  const finding = await examineToken('token', file.bytes, async (imprint) => {
+  const finding = await checkStampToken('token', file.bytes, async (imprint) => {
     comparison = await (via === undefined
       ? compareToken(imprint, document)
       : compareVia(imprint, via, document));

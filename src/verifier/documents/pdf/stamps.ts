@@ -14,12 +14,19 @@ import { findHiddenStamps } from './hidden-stamps.js';
 import { latin1 } from './objects.js';
 import { unescapeName } from './parser.js';
 import { SHA_1 } from '#evidence/token/algorithms.js';
-import { examineSignatures } from '../signatures/cades.js';
+import { checkSignatures } from '../signatures/cades.js';
 import { LimitError, MAX_CONTENTS_DIGITS, requireFewSignatures } from '../limits.js';
 import { outcomeOfError, outcomes } from '../outcomes.js';
 import { readSignedData } from '../signatures/signed-data.js';
 import { CHUNK_BYTES, Content, readBetween, sliceOf, type ByteSource } from '../source.js';
-import { compareDigest, examineToken, isFinding, withCarried, type Found, type Subject } from '../stamp.js';
+import {
+  compareDigest,
+  checkStampToken,
+  isFinding,
+  withCarried,
+  type Found,
+  type Subject,
+} from '../stamp.js';
 
 interface ByteRange {
   /** Where the key stands in the file. */
@@ -37,15 +44,15 @@ export const hasPdfHeader = async (source: ByteSource, at = 0): Promise<boolean>
   latin1Of(await readBetween(source, at, at + 5)) === '%PDF-';
 
 /** @param headerAt where `%PDF-` stands @throws LimitError, ReadError */
-export async function examinePdf(source: ByteSource, headerAt: number): Promise<readonly Found[]> {
+export async function findPdfStamps(source: ByteSource, headerAt: number): Promise<readonly Found[]> {
   const ranges = await findRanges(source);
   const { signatures, usageRights, unopened, store = [] } = await findHiddenStamps(source);
   const keyOf = (contents: Uint8Array): string => hexOf(sha256(contents));
   const all = [] as Found[];
   const seen = new Set<string>();
-  const examine = async (contents: Uint8Array, subject: Subject): Promise<readonly Found[]> => {
+  const checkField = async (contents: Uint8Array, subject: Subject): Promise<readonly Found[]> => {
     if (signatures.length > 0) seen.add(keyOf(contents));
-    const found = await examineContents(contents, subject);
+    const found = await checkContents(contents, subject);
     // Adobe's signature that unlocks a form for filling in expects the form to change.
     return usageRights !== null && equalBytes(contents, usageRights) ? found.filter(isFinding) : found;
   };
@@ -60,7 +67,7 @@ export async function examinePdf(source: ByteSource, headerAt: number): Promise<
     if (contents === 'unreadable' || (contents === null && end !== undefined))
       add([outcomes.contentsUnreadable], end);
     else if (contents !== null && !isEmpty(contents)) {
-      const found = await examine(contents, revision?.content ?? outcomes.rangeWrong);
+      const found = await checkField(contents, revision?.content ?? outcomes.rangeWrong);
       // A stamp that was overwritten to look like a signature would turn a later edit into a mere warning.
       const isDisguised = !found.some(isFinding) && (await isDocumentStamp(source, range));
       add(isDisguised ? [outcomeOfError(new DerError('a document time-stamp holds no token'))] : found, end);
@@ -73,7 +80,8 @@ export async function examinePdf(source: ByteSource, headerAt: number): Promise<
   // A program that saves a PDF anew may compress its signatures, whose ranges then fit no longer.
   requireFewSignatures(signatures.length);
   for (const contents of signatures)
-    if (!isEmpty(contents) && !seen.has(keyOf(contents))) add(await examine(contents, outcomes.rangeWrong));
+    if (!isEmpty(contents) && !seen.has(keyOf(contents)))
+      add(await checkField(contents, outcomes.rangeWrong));
   return [...all.map((one) => withCarried(one, store)), ...(unopened === null ? [] : [unopened])];
 }
 
@@ -107,7 +115,7 @@ export async function* signedRevisions(source: ByteSource): AsyncGenerator<Revis
 export async function findUncompared(source: ByteSource): Promise<readonly Found[]> {
   const found: Found[] = [];
   for await (const { contents } of signedRevisions(source))
-    found.push(...(await examineContents(contents, outcomes.contentMissing)));
+    found.push(...(await checkContents(contents, outcomes.contentMissing)));
   return found;
 }
 
@@ -256,20 +264,20 @@ async function misplacedContents(
   return readHexString(bytes.subarray(stringAt))?.value ?? 'unreadable';
 }
 
-async function examineContents(contents: Uint8Array, subject: Subject): Promise<readonly Found[]> {
+async function checkContents(contents: Uint8Array, subject: Subject): Promise<readonly Found[]> {
   // The signature of adbe.x509.rsa_sha1 holds no stamp, and states no digest.
   if (contents[0] === Tag.octetString)
     return [{ comparison: 'answer' in subject ? 'differs' : 'impossible' }];
   try {
     const data = readSignedData(contents);
     if (data.contentType === oids.timeStampToken)
-      return [await examineToken('document', data.bytes, (imprint) => compareDigest(imprint, subject))];
+      return [await checkStampToken('document', data.bytes, (imprint) => compareDigest(imprint, subject))];
     if (data.signers.length === 0) return [{ comparison: 'impossible' }];
     if (data.content === null || data.content.length === 0)
-      return await examineSignatures({ ...data, content: null }, subject);
+      return await checkSignatures({ ...data, content: null }, subject);
     // adbe.pkcs7.sha1 signs the digest of the range instead of the range.
     const fault = await compareDigest({ hashOid: SHA_1, digest: data.content }, subject);
-    return await examineSignatures(data, new Content([data.content]), fault);
+    return await checkSignatures(data, new Content([data.content]), fault);
   } catch (error) {
     // The other signatures of the file are still checked.
     if (error instanceof DerError) return [outcomeOfError(error)];

@@ -13,7 +13,7 @@ import { readSignerInfo, valuesOf, type SignedData, type SignerInfo } from './si
 import { Content } from '../source.js';
 import {
   compareDigest,
-  examineToken,
+  checkStampToken,
   isStamp,
   withCarried,
   type BareSignature,
@@ -65,7 +65,7 @@ const stampTypes: Readonly<Record<string, readonly [StampKind, Comparison]>> = {
  * @param outerFault why `subject` is not tied to the document, if it only stands for it
  * @throws DerError, LimitError, ReadError
  */
-export async function examineSignatures(
+export async function checkSignatures(
   data: SignedData,
   subject: Subject,
   outerFault: Outcome | null = null,
@@ -78,14 +78,14 @@ export async function examineSignatures(
     if (valuesOf(signer.unsigned, ...EVIDENCE_RECORDS).length > 0) findings.push(unsupported('CAdES-E-ERS'));
     const tokens = tokensOf(signer);
     const countersignatures = valuesOf(signer.unsigned, COUNTERSIGNATURE);
-    if (tokens.length === 0) findings.push(await examineBare(data, signer, subject, inherited));
+    if (tokens.length === 0) findings.push(await checkBareSignature(data, signer, subject, inherited));
     if (tokens.length + countersignatures.length === 0) continue;
     requireFewSignatures(findings.length + tokens.length);
     const fault = gravest(inherited, await signatureFault(data, signer, subject));
     for (const { type, kind, compare, token } of tokens) {
       // The other kinds cover the document itself, so they hold even where the signature cannot be judged.
       const isRelevant = kind === 'signature' || (kind === 'archive' && fault?.answer === 'altered');
-      const finding = await examineToken(kind, token, async (imprint) =>
+      const finding = await checkStampToken(kind, token, async (imprint) =>
         gravest(isRelevant ? fault : inherited, await compare(imprint, { data, signer, subject, token })),
       );
       const isSound = isStamp(finding) && finding.fault === null;
@@ -107,7 +107,7 @@ function tokensUnder(type: string, signer: SignerInfo, token: Uint8Array): reado
 }
 
 /** No answer rests on such a signature, so one that cannot be read must not fail the document. */
-async function examineBare(
+async function checkBareSignature(
   data: SignedData,
   signer: SignerInfo,
   subject: Subject,

@@ -38,7 +38,7 @@ import { FetchedCrls, type FetchCrl } from './fetched-crls.js';
 import {
   crlNotFetched,
   verdictOfValidity,
-  withKeyStanding,
+  withKeyRevocation,
   withUnreadRevocation,
   type Cover,
 } from './verdicts.js';
@@ -144,9 +144,9 @@ export class CertificateJudge {
   ): ClockVerdict {
     const { now, namedData, hasUnreadValidationData } = this.#context;
     const registered = readValidationData(clock.facts.certificates).certificates;
-    const standing = judgeRegisteredKey(validator, registered, seconds, now);
-    const judged = withKeyStanding(clock, standing, covering);
-    if ('revoked' in standing || !isCovered(clock.answer) || clock.facts.isRecorded) return judged;
+    const keyState = judgeRegisteredKey(validator, registered, seconds, now);
+    const judged = withKeyRevocation(clock, keyState, covering);
+    if ('revoked' in keyState || !isCovered(clock.answer) || clock.facts.isRecorded) return judged;
     // A sender can crowd the reader's CRL out, or leave out the certificate of the CA, under which that CRL would verify.
     if (hasUnreadValidationData) return withUnreadRevocation(clock, { code: 'TOO_MUCH_VALIDATION_DATA' });
     const unverified = registered.filter(
@@ -215,7 +215,7 @@ function readCarried(found: readonly Found[]): ValidationData {
  * under a second key, which a sender can compute. Nobody can sign a CRL with that key.
  */
 function isIssuerKnown(unit: ForeignCertificate, validator: StampValidator, named: ValidationData): boolean {
-  const { revocations, reports } = validator.standingOf(unit);
+  const { revocations, reports } = validator.revocationStateOf(unit);
   const hasSigned = revocations.length + reports.length > 0;
   return hasSigned || validator.hasCertifiedIssuer(unit) || findIssuers(unit, named).length > 0;
 }

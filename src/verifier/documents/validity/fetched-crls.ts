@@ -3,7 +3,7 @@
 import type { PosixSeconds } from '#base/calendar.js';
 import { crlAddresses, type ForeignCertificate } from '#evidence/validity/certificate.js';
 import { readValidationFile } from '#evidence/validity/containers.js';
-import { standingOf } from '#evidence/validity/revocation.js';
+import { revocationStateOf } from '#evidence/validity/revocation.js';
 import { isCurrent } from '#evidence/validity/stamp.js';
 import { joinData, NO_DATA, type ValidationData } from '#evidence/validity/validation-data.js';
 
@@ -39,7 +39,7 @@ export class FetchedCrls {
     if (addresses.length === 0 || now > certificate.notAfter) return { data, hasFailed: false };
     for (const address of addresses.slice(0, MAX_ADDRESSES)) {
       data = joinData(data, await this.#get(address));
-      const reports = issuers.flatMap((issuer) => standingOf(certificate, issuer, data).reports);
+      const reports = issuers.flatMap((issuer) => revocationStateOf(certificate, issuer, data).reports);
       if (reports.some((report) => isCurrent(report, -Infinity, now, now))) return { data, hasFailed: false };
     }
     return { data, hasFailed: true };

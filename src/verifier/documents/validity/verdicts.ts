@@ -8,7 +8,7 @@ import { noFacts, objection } from '#evidence/answer/token-facts.js';
 import { withReasons, type Verdict } from '#evidence/answer/token-verdict.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import type { PathFault } from '#evidence/validity/path.js';
-import type { KeyStanding } from '#evidence/validity/registered-key.js';
+import type { KeyRevocationState } from '#evidence/validity/registered-key.js';
 import type { RevokedCertificate, StampValidity } from '#evidence/validity/stamp.js';
 import { isCompromise, isHold } from '#evidence/validity/status.js';
 import type { ClockVerdict } from '../stamp-row.js';
@@ -36,16 +36,16 @@ const adviceOn = (revoked: RevokedCertificate): readonly Reason[] =>
 const coveredBy = ({ at }: Cover): Reason => ({ code: 'COVERED_BY_LATER_STAMP', at: taiOf(at) });
 
 /** Adds a revocation of the registered key to the facts of the TAAs, as one more source that objects. */
-export function withKeyStanding(
+export function withKeyRevocation(
   verdict: Verdict,
-  standing: KeyStanding,
+  keyState: KeyRevocationState,
   covers: readonly Cover[],
 ): ClockVerdict {
-  if (standing.is === 'unknown') return verdict;
+  if (keyState.is === 'unknown') return verdict;
   const judged = { ...verdict, isRevocationJudged: true } as const;
-  if (standing.is === 'clear') return judged;
-  const { revoked } = standing;
-  const isCompromised = standing.is === 'compromised';
+  if (keyState.is === 'clear') return judged;
+  const { revoked } = keyState;
+  const isCompromised = keyState.is === 'compromised';
   const lifted = { ...judged, ...(isCompromised && { compromisedAt: taiOf(revoked.at) }) };
   // A later stamp with a Yes counts like a record. One that is merely Valid does not, because withheld data can give Valid.
   const cover = covers.find(({ at, validUntil }) => validUntil === null && at < revoked.at);

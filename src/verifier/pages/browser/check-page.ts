@@ -32,7 +32,7 @@ import {
   type PageFile,
 } from '../given-files.js';
 import { fileHashSections } from '../outcome-messages.js';
-import { examine, findSubject, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
+import { answerRequest, findSubject, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
 import { RememberedFiles } from '../remembered-files.js';
 import { withFiles } from '../same-names.js';
 import { drawBanner, whenActed } from './banner-drawing.js';
@@ -184,7 +184,7 @@ async function answer(run: Run): Promise<void> {
     at: asksMoment ? at.value : '',
     published: published?.value ?? '',
   };
-  const outcome = examine({ ...request, ...demand }, run.now);
+  const outcome = answerRequest({ ...request, ...demand }, run.now);
   if (outcome.is === 'documents') await checkDocuments(run, given, demand, page, outcome);
   else answerAudits(run, page, outcome);
 }

@@ -21,7 +21,7 @@ import { RecordingScene } from '../../../support/evidence/stories/recording-stor
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
 import { onDate } from '../../../support/today.js';
-import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
 import { askAudits, summaryOf, askPool } from '../../../support/evidence/asking.js';
 
 /** A TSA stamps invoice.txt between two audits. Each command runs on the date that the log has reached. */
@@ -149,7 +149,7 @@ test('the page ages a certificate and a bracket, and takes their doubts from a g
   writeFileSync(at('new.evidence'), await evidenceFileOf(log));
   const onPage = (names: readonly string[], builtIn: BuiltIn = {}) => {
     const files = ['genesis', ...names].map((name) => recogniseOnPage(readFileSync(at(name))));
-    return examineNamed({ files, at: '', builtIn }, taiNs(log.cluster.now));
+    return answerNamed({ files, at: '', builtIn }, taiNs(log.cluster.now));
   };
   const withEvidence = { genesis: readFileSync(at('genesis')), evidence: readFileSync(at('new.evidence')) };
   const ofBracket = readdirSync(at('.')).filter((name) => name.startsWith('case.'));
@@ -222,7 +222,7 @@ test('a new proof file settles an early bracket, and so does published evidence 
   const files = ['genesis', 'case.bracket', 'invoice.tsr', 'invoice.txt.proof'].map((name) =>
     recogniseOnPage(readFileSync(at(name))),
   );
-  t.like(examineNamed({ files, at: '' }, taiNs(log.cluster.now)), { judged: { answer: 'yes' } });
+  t.like(answerNamed({ files, at: '' }, taiNs(log.cluster.now)), { judged: { answer: 'yes' } });
 
   writeFileSync(at('new.evidence'), await evidenceFileOf(log));
   t.deepEqual(outcomeOf(await verify('early.proof', 'new.evidence')), [0, 'yes', null]);
@@ -239,7 +239,7 @@ test('a reader is told to wait for a date only until that date', async (t) => {
       recogniseOnPage(readFileSync(at(name))),
     );
     const now = taiNs(log.cluster.now);
-    return [unpublished.out, presentAnswer(examineNamed({ files, at: '' }, now), now).title.en];
+    return [unpublished.out, presentAnswer(answerNamed({ files, at: '' }, now), now).title.en];
   };
   for (const text of await advice())
     t.regex(text, /Check again with newer evidence after 20\S+ \S+ UTC, or ask/);

@@ -7,7 +7,7 @@ import test from 'ava';
 import { anchorsFileFromLog } from '#operations/auditor/evidence/anchors.js';
 import { bytesOf } from '#base/bytes.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { HOUR, taiNs } from '#base/time/types.js';
@@ -103,7 +103,7 @@ test('cert verify and verify.html name the same outside time-stamp, and ask for 
   const page = (...more: Uint8Array[]): string =>
     JSON.stringify(
       presentAnswer(
-        examineNamed({ files: [genesisFile, ...files, ...more].map(recogniseOnPage), at }),
+        answerNamed({ files: [genesisFile, ...files, ...more].map(recogniseOnPage), at }),
         taiNs(0n),
       ),
     );

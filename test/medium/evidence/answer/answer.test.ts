@@ -96,7 +96,7 @@ for (const [cause, steal] of Object.entries(thefts))
     tsa.wait(DAY);
     steal(tsa);
     const doubts = await tsa.doubtsFile();
-    const inDoubt = { answer: 'inDoubt', covered: false, doubts: { standing: [{ cause, since: SINCE }] } };
+    const inDoubt = { answer: 'inDoubt', covered: false, doubts: { inForce: [{ cause, since: SINCE }] } };
     t.like(judge(tsa, [old, doubts]), inDoubt, 'a bracket from before the report');
     t.like(judge(tsa, [doubts, old, before]), inDoubt, 'the newer file counts');
     t.like(certificateAnswer(tsa, receipt, [doubts]), cause === 'unitKey' ? { answer: 'yes' } : inDoubt);
@@ -206,7 +206,7 @@ test('a doubt that was withdrawn or moved away gives yes again, and is still sho
   const tsa = audited(new AuditedDevice());
   thefts.deviceKey(tsa);
   const bracket = withDoubt(await bracketOf(tsa), await tsa.doubtsFile(), { token }, tsa.trust);
-  const doubt = judge(tsa, [bracket]).doubts.standing[0]?.id ?? 0;
+  const doubt = judge(tsa, [bracket]).doubts.inForce[0]?.id ?? 0;
   const said = async (): Promise<string> => {
     const judged = judge(tsa, [bracket, await tsa.doubtsFile()]);
     t.like(judged, { answer: 'yes', doubts: { lifted: [{ id: doubt }] } });

@@ -7,7 +7,7 @@ import { directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
 import { HOUR, MINUTE, taiNs } from '#base/time/types.js';
 import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import { anchorsInNote, withAnchorLine } from '#evidence/log/anchor-lines.js';
@@ -157,7 +157,7 @@ test('check --tsa-roots and the page name the outside date, from public files an
   t.is((await check('--tsa-roots', genesis)).code, 2);
 
   const page = (kept: Uint8Array, outsideDateRoots: readonly Uint8Array[]) =>
-    examineNamed(
+    answerNamed(
       {
         files: [scene.tsa.genesisFile, scene.token, kept].map(recogniseOnPage),
         at: '',

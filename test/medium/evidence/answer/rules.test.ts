@@ -6,7 +6,7 @@
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';
 import { devicesLinkedTo, type DeviceCase } from '#evidence/moment/cases/device-case.js';
-import { examineDevice, judgeDevice } from '#evidence/moment/device.js';
+import { gatherDeviceFacts, judgeDevice } from '#evidence/moment/device.js';
 import { openMomentFile } from '#evidence/moment/files.js';
 import { gatherGroupFacts, gatherMemberFacts, type GroupMember } from '#evidence/moment/group.js';
 import {
@@ -174,7 +174,7 @@ const deviceExamples: readonly Example<Expected>[] = [
     },
   ],
   [
-    'standingDoubt',
+    'doubtInForce',
     'the faulty clock of a node puts the token in doubt',
     { answer: 'inDoubt' },
     (scene) => {
@@ -366,7 +366,7 @@ for (const [rule, story, expected, tell] of deviceExamples)
     const scene = new RecordingScene();
     const files = await tell(scene);
     const [asked] = makerFactsOf(scene, files, fromLogFor(rule, files)).cases;
-    t.is(decidingRule(deviceRules, examineDevice(asked as DeviceCase).facts), rule);
+    t.is(decidingRule(deviceRules, gatherDeviceFacts(asked as DeviceCase).facts), rule);
     t.like(judge(scene, files, rule), expected);
   });
 

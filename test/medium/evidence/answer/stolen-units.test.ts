@@ -50,7 +50,7 @@ for (const version of [7, 8])
     const tsa = audited(new AuditedDevice(version));
     thefts.unitKey(tsa, taiNs(made.latest + DAY));
     const judged = await judge(tsa);
-    t.deepEqual([judged.answer, judged.doubts.standing.length], ['inDoubt', 1]);
+    t.deepEqual([judged.answer, judged.doubts.inForce.length], ['inDoubt', 1]);
     t.regex(doubtLines(judged).at(-1)?.text.en ?? '', /another TSA.*can still prove its age/);
     t.is((await judge(tsa, { at: made })).answer, 'yes');
   });

@@ -177,7 +177,7 @@ test('a run of failures gives the end that people have left open, and keeps thei
   t.deepEqual(after([confirmed], restated(100, OPEN_END)).doubts, [confirmed]);
 });
 
-test('the finding of one site is proposed unless a standing doubt about the same clock and key covers it', (t) => {
+test('the finding of one site is proposed unless a doubt in force about the same clock and key covers it', (t) => {
   const unit = new Uint8Array(32).fill(1);
   const isProposed = (known: Doubt, more: CborObject = {}): boolean =>
     after([known], restated(120, 180, { doubt: 19, unconfirmed: true, ...more })).proposed?.length === 1;

@@ -86,7 +86,7 @@ class Story {
     }
   }
 
-  standing(): string {
+  adminStates(): string {
     return this.cluster.stateMachine
       .people()
       .filter(({ role }) => role === 'admin')
@@ -188,7 +188,7 @@ for (const [title, { approvals, others, rows, end }] of Object.entries(attacks))
   test(title, (t) => {
     const story = new Story(approvals, others);
     story.play(t, rows);
-    t.is(story.standing(), end);
+    t.is(story.adminStates(), end);
   });
 
 test('no other class of orders bypasses the approval of permitting orders', (t) => {
@@ -360,7 +360,7 @@ test('one stolen key achieves nothing that needs more signatures, and the other 
       if (random.below(2) === 0) steal();
     });
     const people = story.cluster.stateMachine.people();
-    const said = `${i}: ${signatures} of ${all.join(', ')}; the thief has the key of ${thief}; ${story.standing()}`;
+    const said = `${i}: ${signatures} of ${all.join(', ')}; the thief has the key of ${thief}; ${story.adminStates()}`;
     t.false(
       people.some(({ name }) => name === 'mallory'),
       said,

@@ -15,7 +15,7 @@ import { answerView } from '#console/view/tsas/evidence.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { generateKey } from '#platform/pki/signer.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerForToken, answerNamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { taiNs } from '#base/time/types.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
@@ -147,7 +147,7 @@ test('each answer has its exit code, and the same first line and colour in the t
     const files = [genesis, bracket, given, ...(doubts === null ? [] : [doubts])].map(recogniseOnPage);
     // On the page, a PDF is a document to check.
     if (files.some(({ kind }) => kind === 'document')) continue;
-    const page = presentAnswer(examineNamed({ files, at: '' }), taiNs(0n));
+    const page = presentAnswer(answerNamed({ files, at: '' }), taiNs(0n));
     t.is(page.tone, tone === 'good' ? 'doubt' : tone, 'a token without its document is never green');
     t.true(safeText(answerForToken(page).en).startsWith(line), page.title.en);
     t.regex(
@@ -319,7 +319,7 @@ test('cert get writes the files of a group and names their free text; cert verif
   const onPage = (): string => {
     const names = readdirSync(file('.')).filter((name) => /^(contract|genesis)/.test(name));
     const files = names.map((name) => recogniseOnPage(readFileSync(file(name))));
-    return answerForToken(presentAnswer(examineNamed({ files, at: '' }), taiNs(0n))).en;
+    return answerForToken(presentAnswer(answerNamed({ files, at: '' }), taiNs(0n))).en;
   };
   t.regex(onPage(), /^Yes, by audits: /);
   for (const ending of ['bracket', 'supplement']) rmSync(file(`contract.${partner.device}.${ending}`));

@@ -12,7 +12,7 @@ import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { printCertificate } from '#operations/auditor/printed-certificate.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { type VerifyOutcome, type VerifyRequest } from '#verifier/pages/outcome.js';
-import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
 import { findPrintedCertificate, readGivenFile } from '#verifier/pages/given-files.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
@@ -82,7 +82,7 @@ async function onPage(given: Files, settings: Partial<VerifyRequest> = {}): Prom
     ),
   );
   const printed = await findPrintedCertificate(files);
-  return examineNamed({ files, printed, at: '', ...settings }, taiNs(0n));
+  return answerNamed({ files, printed, at: '', ...settings }, taiNs(0n));
 }
 
 const NO_STAMP = /The PDF contains no time-stamp/;

@@ -54,7 +54,7 @@ async function listed(t: ExecutionContext, when: 'in an outage' | 'while time ra
   };
 }
 
-test.serial('a report of theft moves back to a standing time, and so voids the thief’s list', async (t) => {
+test.serial('a report of theft moves back to a frozen time, and so voids the thief’s list', async (t) => {
   const { run, report, answer } = await listed(t, 'in an outage');
   const { code, out } = await run(`${report} --since=${at(STOLEN)}`);
   t.is(code, 0, out);

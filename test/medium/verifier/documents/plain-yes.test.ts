@@ -9,7 +9,7 @@ import { cellText, documentCells, rowCells } from '#verifier/documents/output/ta
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/documents/output/report/check-report.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerForToken, answerNamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
 import { taiNs } from '#base/time/types.js';
@@ -158,7 +158,7 @@ for (const [kind, en, ja, jaAtClosing] of [
     const { files: parts } = await scene.fetch();
     const titleOf = (given: readonly Uint8Array[], confirmed: boolean, at = ''): string => {
       const files = [scene.tsa.genesisFile, ...given].map(recogniseOnPage);
-      const outcome = examineNamed({ files, at, confirmed }, now);
+      const outcome = answerNamed({ files, at, confirmed }, now);
       return outcome.is === 'documents' ? '' : answerForToken(presentAnswer(outcome, now)).en;
     };
     for (const evidence of [parts, [await proofOf(scene)], published]) {

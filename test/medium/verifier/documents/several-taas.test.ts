@@ -7,7 +7,7 @@ import { noteLines } from '#verifier/documents/output/summary.js';
 import type { CheckRecord } from '#verifier/documents/record.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
-import { examine, type BuiltIn } from '#verifier/pages/outcome.js';
+import { answerRequest, type BuiltIn } from '#verifier/pages/outcome.js';
 import { readGivenFile, recogniseOnPage } from '#verifier/pages/given-files.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { HOUR, NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
@@ -38,7 +38,7 @@ async function onPage(
       readGivenFile({ name, open: () => Promise.resolve(bytesSource(bytes)) }),
     ),
   );
-  const outcome = examine({ files, builtIn, at: '', published }, now);
+  const outcome = answerRequest({ files, builtIn, at: '', published }, now);
   if (outcome.is !== 'documents') return presentAnswer(outcome, now).title.en;
   if (outcome.distrust !== undefined) return presentAnswer(outcome.distrust, now).title.en;
   const pools = openPage(builtIn, now)?.pools ?? null;
@@ -177,7 +177,7 @@ test('a page with two geneses answers for a token alone, and for the bracket of 
     const now = taiNs(tsa.now);
     const builtIn = { genesis: Object.values(tsa.geneses) };
     const request = { builtIn, files: [token, ...files].map(recogniseOnPage), at: '', published: '' };
-    const { title, lead, sections } = presentAnswer(examine(request, now), now);
+    const { title, lead, sections } = presentAnswer(answerRequest(request, now), now);
     const fingerprint = sections.at(-1)?.lines.at(-1)?.exact;
     return `${bothSides.find((side) => tsa.fingerprint(side) === fingerprint)} ${title.en} ${lead.en}`;
   };

@@ -8,7 +8,7 @@ import { bytesOf } from '#base/bytes.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
-import { examine } from '#verifier/pages/outcome.js';
+import { answerRequest } from '#verifier/pages/outcome.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
@@ -159,7 +159,7 @@ test.serial(
     const { scene, contents } = await story();
     for (const other of [contents["another TAA's genesis"], contents['a damaged genesis']]) {
       const files = [other, scene.genesis, contents['a PDF']].map(recogniseOnPage);
-      t.like(examine({ files, at: '', published: scene.fingerprint }), {
+      t.like(answerRequest({ files, at: '', published: scene.fingerprint }), {
         is: 'documents',
         trusted: { length: 1 },
       });

@@ -9,7 +9,7 @@ import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
 import type { GivenFile } from '#verifier/pages/outcome.js';
 import { readGivenFile, readRoots, recogniseOnPage } from '#verifier/pages/given-files.js';
-import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
 import { bannerOfDocuments } from '#verifier/pages/banner/documents.js';
 import { savedPage } from '../../../support/verifier/pages/banners.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
@@ -55,7 +55,7 @@ async function recordOnPage({ genesis, evidence, now }: Scene, given: Files): Pr
   const files = await Promise.all(
     Object.entries(given).map(([name, bytes]) => readGivenFile(fileOf(name, bytes))),
   );
-  const outcome = examineNamed({ files, builtIn, at: '' }, now);
+  const outcome = answerNamed({ files, builtIn, at: '' }, now);
   if (outcome.is !== 'documents') throw new Error(`the page answers: ${outcome.is}`);
   const pools = openPage(builtIn, now)?.pools ?? null;
   const period = { checkedAt: now, from: null, until: null };
@@ -115,7 +115,7 @@ test('a token without its document keeps its answer beside a file that is set as
   const { genesis, evidence, list, token, now } = await sceneFor(t);
   const outcomeWith = (further: readonly GivenFile[], at = '') => {
     const files = [...[genesis, evidence, list, token].map(recogniseOnPage), ...further];
-    return examineNamed({ files, at }, now);
+    return answerNamed({ files, at }, now);
   };
   t.like(outcomeWith([]), { is: 'token', verdict: { basis: 'recorded' } });
   const damaged = (['unknown', 'unreadable', 'tooLarge'] as const).map((kind) => ({

@@ -6,7 +6,7 @@ import { bytesOf } from '#base/bytes.js';
 import { decodeSignedGenesis, encodeSignedGenesis } from '#evidence/genesis.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
 import { verifyStatus, type PublicStatus } from '#verifier/pages/status.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { signingCluster } from '../../../support/verifier/pages/signed-status.js';
@@ -15,7 +15,7 @@ const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture
 
 test('a certificate is not shown as verified under an unsigned genesis, or beside the doubts of another TAA', (t) => {
   const outcomeOf = (...files: readonly Uint8Array[]) =>
-    examineNamed({ files: files.map(recogniseOnPage), at: '' });
+    answerNamed({ files: files.map(recogniseOnPage), at: '' });
   const genesis = golden('bracket-genesis.cbor');
   const [receipt = new Uint8Array(0)] = decodeBracket(golden('bracket.cbor')).receipts;
   const unsigned = encodeSignedGenesis({ ...decodeSignedGenesis(genesis), signatures: [] });

@@ -7,7 +7,7 @@ import type { Findings } from '#evidence/answer/findings.js';
 import { decidingRule, namesOf } from '../../../support/evidence/rules.js';
 
 const MARCH_3 = taiFromDate(Date.UTC(2026, 2, 3));
-const current: Findings = { state: 'current', asOf: MARCH_3, standing: [], unproven: [], lifted: [] };
+const current: Findings = { state: 'current', asOf: MARCH_3, inForce: [], unproven: [], lifted: [] };
 const closed: Findings = { ...current, closed: { at: MARCH_3 } };
 
 const examples: readonly (readonly [rule: string, story: string, Partial<ReasonFacts>, codes: string])[] = [

@@ -39,9 +39,9 @@ test('a certificate that is left out hides when the gate opened', (t) => {
 });
 
 test('a failure before the moment shows a closed gate only if no certificate or restriction can lie in between', (t) => {
-  const standing = { restrictions: 0 };
-  const inForce = { ...certificate(1, { issued: 10n, leaseEnd: 190n }), standing };
-  const next = { ...certificate(2, { issued: 150n, leaseEnd: 300n }), sequence: 5, standing };
+  const history = { restrictions: 0 };
+  const inForce = { ...certificate(1, { issued: 10n, leaseEnd: 190n }), standing: history };
+  const next = { ...certificate(2, { issued: 150n, leaseEnd: 300n }), sequence: 5, standing: history };
   const openingAfter = (failedAt: bigint | null, change: object = {}) => {
     const failures = failedAt === null ? [] : [{ sequence: 2, time: failedAt, tokenAudit: null }];
     const evidence = { passes: [inForce, { ...next, ...change }], failures, standings: [], lapses: [] };

@@ -104,10 +104,13 @@ test('before version 8, a lease has ended for the whole moment only if the next 
 
 test('a pass from before version 6 permits issuing, but no newer record settles that', (t) => {
   const daysLater: Partial<DeviceStateRecord> = { time: at(3 * 86_400), restrictions: 0 };
-  const standings = [daysLater as DeviceStateRecord];
+  const deviceStates = [daysLater as DeviceStateRecord];
   const after = pass(2, 30);
-  t.deepEqual(answerFor({ passes: [pass(1, -30), after], standings }), { permitted: true, settled: true });
-  t.deepEqual(answerFor({ passes: [pass(1, -30, BEFORE_6), after], standings }), {
+  t.deepEqual(answerFor({ passes: [pass(1, -30), after], standings: deviceStates }), {
+    permitted: true,
+    settled: true,
+  });
+  t.deepEqual(answerFor({ passes: [pass(1, -30, BEFORE_6), after], standings: deviceStates }), {
     permitted: true,
     settled: false,
   });

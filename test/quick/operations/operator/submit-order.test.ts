@@ -12,7 +12,7 @@ test('an order expires within what the cluster accepts, also while its time stan
   t.is(expiry(now - 100n), now + tenMinutes);
   const ahead = now + HOUR;
   t.is(expiry(ahead), ahead + tenMinutes);
-  const standing = now - 30n * HOUR;
-  const valid = expiry(standing) - standing;
+  const frozen = now - 30n * HOUR;
+  const valid = expiry(frozen) - frozen;
   t.true(valid > 23n * HOUR && valid <= 24n * HOUR, 'a day is the most that it accepts');
 });

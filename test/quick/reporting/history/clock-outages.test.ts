@@ -26,15 +26,15 @@ const founding = [
   isBack(12, 'c'),
 ];
 
-/** @returns each outage after the founding: its standing time, and until when no clock served if that is shown */
+/** @returns each outage after the founding: its frozen time, and until when no clock served if that is shown */
 function outagesAfter(story: readonly Told[], size?: number, first = founding) {
   const outages = new ClockOutages();
   for (const [leaf, [second, node, fields]] of [...first, ...story].entries())
     outages.add(leaf, decode(encode({ v: 1, time: BigInt(second) * S, node, ...fields })) as CborMap);
   return outages
     .upTo(size === undefined ? undefined : first.length + size)
-    .map(({ standingTime, noClock }) =>
-      noClock === null ? [standingTime / S] : [standingTime / S, noClock.until && noClock.until / S],
+    .map(({ frozenTime, noClock }) =>
+      noClock === null ? [frozenTime / S] : [frozenTime / S, noClock.until && noClock.until / S],
     )
     .slice(first.length === 0 ? 0 : 1);
 }

@@ -56,9 +56,9 @@ test('an announcement holds at most four certificates, outlasts a restart, and r
   t.is(announce(encodeUnits([salt])), 'UNITS_INVALID');
   t.is(announce(encodeUnits([certificate]), new Uint8Array(32)), 'UNITS_INVALID');
   t.is(announce(encodeUnits([certificate])), 'unitReport');
-  const { unitReport, standing } = cluster.stateMachine.device(device) ?? {};
+  const { unitReport, standing: history } = cluster.stateMachine.device(device) ?? {};
   t.like(unitReport, { at, signerProblem: 'expired' });
-  t.falsy(standing?.units);
+  t.falsy(history?.units);
   cluster.restart();
   t.deepEqual(cluster.stateMachine.device(device)?.unitReport, unitReport);
 });

@@ -6,7 +6,7 @@ import test from 'ava';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { documentRules, judgeDocument } from '#verifier/documents/result.js';
-import { examineToken, type StampFinding } from '#verifier/documents/stamp.js';
+import { checkStampToken, type StampFinding } from '#verifier/documents/stamp.js';
 import type { Answer, RowAnswer } from '#verifier/index.js';
 import { namesOf } from '../../../support/evidence/rules.js';
 import { april, tokenOver } from '../../../support/verifier/documents/documents.js';
@@ -120,7 +120,7 @@ const faults = {
 } as const;
 
 const tokenOf = (day: number): Promise<StampFinding> =>
-  examineToken('token', tokenOver(Buffer.from('a'), day), () => Promise.resolve(null));
+  checkStampToken('token', tokenOver(Buffer.from('a'), day), () => Promise.resolve(null));
 
 function findingOf(stamp: Stamp, token: StampFinding): StampFinding {
   const fault = stamp.fault === undefined ? null : faults[stamp.fault];

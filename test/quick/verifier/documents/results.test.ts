@@ -6,11 +6,11 @@ import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
 import { csvOfCheck } from '#verifier/documents/output/csv.js';
 import { countAnswers, noteLines } from '#verifier/documents/output/summary.js';
-import { examineDocument } from '#verifier/documents/examine.js';
+import { findStampsOfDocument } from '#verifier/documents/document-stamps.js';
 import { algorithmNotJudged } from '#verifier/documents/outcomes.js';
 import { Digests } from '#verifier/documents/pairing/digests.js';
 import { judgeDocument } from '#verifier/documents/result.js';
-import { examineToken } from '#verifier/documents/stamp.js';
+import { checkStampToken } from '#verifier/documents/stamp.js';
 import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import type { Answer } from '#verifier/index.js';
 import { bytesSource } from '#verifier/documents/source.js';
@@ -277,7 +277,7 @@ test('a token beside an edited PDF does not hide the change', async (t) => {
 test('a stamp whose imprint is not judged makes no visible signature good', async (t) => {
   const pdf = await invoiceAfter(visibleStamp);
   const judge = judgeOf('yes', null, 'yes');
-  const { findings } = await examineDocument(
+  const { findings } = await findStampsOfDocument(
     {
       file: { name: 'a.pdf', open: () => Promise.resolve(bytesSource(pdf)) },
       links: [],
@@ -290,7 +290,7 @@ test('a stamp whose imprint is not judged makes no visible signature good', asyn
     [null, 'signedLater'],
     [algorithmNotJudged('SHA-1'), 'visibleSignature'],
   ] as const) {
-    const third = await examineToken('token', tokenOver(pdf, 3), () => Promise.resolve(fault));
+    const third = await checkStampToken('token', tokenOver(pdf, 3), () => Promise.resolve(fault));
     t.is(
       (await judgeDocument('a.pdf', { findings: [...findings, third], sha256: null }, judge)).rows[0]?.answer,
       answer,

@@ -64,10 +64,10 @@ async function beginOutage(): Promise<bigint> {
   return clusterTime();
 }
 
-async function endOutage(standingTime: bigint): Promise<void> {
+async function endOutage(frozenTime: bigint): Promise<void> {
   await until('the clocks', async () => {
     await lab.releaseClocks('the reference is right again');
-    return (await clusterTime()) > standingTime;
+    return (await clusterTime()) > frozenTime;
   });
   await audits(3);
 }
@@ -97,7 +97,7 @@ test.serial(
 
     await stamp('before');
     await audits(2);
-    const standingTime = await beginOutage();
+    const frozenTime = await beginOutage();
     await stamp('in-outage');
     stampWithNewUnit('unregistered');
     t.like(await run('client', 'stop', TSA, '--reason', 'precaution'), { code: 0 });
@@ -105,8 +105,8 @@ test.serial(
     const refused = await addUnit();
     t.is(refused.code, 1);
     t.regex(refused.err, /NO_CLUSTER_TIME/);
-    t.is(await clusterTime(), standingTime);
-    await endOutage(standingTime);
+    t.is(await clusterTime(), frozenTime);
+    await endOutage(frozenTime);
 
     t.like(await addUnit(), { code: 0 });
     await audits(3);
@@ -142,7 +142,7 @@ test.serial(
     await until('the list', async () => (await check('genuine')).isOnRecord);
     await audits(2);
     const backdated = lab.gate.now() - NS_PER_S;
-    const standingTime = await beginOutage();
+    const frozenTime = await beginOutage();
     const stolenAt = new Date().toISOString();
     const forged = answerTimeStampRequest(requestFor('forged'), lab.gate.unit, backdated, {});
     const { time, info } = save('forged', forged);
@@ -156,9 +156,9 @@ test.serial(
       });
       await until('the list to be sent', () => stolenLists.length === 0);
     };
-    await sendList(standingTime + NS_PER_S);
+    await sendList(frozenTime + NS_PER_S);
     await delay(2000);
-    await endOutage(standingTime);
+    await endOutage(frozenTime);
     t.deepEqual(await check('forged'), { answer: 'notShown', isOnRecord: false });
     await sendList(await clusterTime());
     await until('the forgery to be listed', async () => (await check('forged')).answer === 'yes');

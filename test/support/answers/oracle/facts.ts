@@ -94,7 +94,7 @@ export interface Theft {
 /** A period in which the leader's clock served no time. */
 export interface ClockOutage extends Period {
   /** The instant that cluster time shows meanwhile. */
-  readonly standingAt: number;
+  readonly frozenAt: number;
   /** The stops whose orders were signed before it began. */
   readonly preparedBefore: Fact[];
 }

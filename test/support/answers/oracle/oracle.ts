@@ -18,7 +18,7 @@ import {
 } from './facts.js';
 import { IdealAuditor, SLOW_AUDIT } from './ideal-auditor.js';
 import { Prohibitions, type Prohibition } from './prohibitions.js';
-import { earliestEvents } from './standing-time.js';
+import { earliestEvents } from './frozen-time.js';
 
 /** The cases in which a final Yes may be wrong, in the order of docs/guides/audit/trust.md. */
 export const exceptions = [
@@ -368,7 +368,7 @@ export class Oracle {
     };
   }
 
-  /** What forbade issuing throughout, also if a permission that raced with an outage of the clocks counts from the standing time. */
+  /** What forbade issuing throughout, also if a permission that raced with an outage of the clocks counts from the frozen time. */
   #certainly(period: Period, device: string, token: Token, withLost = false): readonly Prohibition[] {
     const early = this.#earlyProhibitions.throughout(period, device, token, withLost);
     return this.#prohibitions

@@ -7,7 +7,7 @@ import { droppedFailures, falseReference, lyingNode, unprobedForDays, wrongClock
 import * as hosts from './hosts.js';
 import * as outages from './outages.js';
 import { recovery } from './recovery.js';
-import { clockOutage } from './standing-time.js';
+import { clockOutage } from './frozen-time.js';
 import * as thefts from './thefts.js';
 import { expiredUnit, foreignDevice, removedUnit, unregisteredUnit } from './units.js';
 import { voidingByNode, voidingByTsa } from './voiding.js';

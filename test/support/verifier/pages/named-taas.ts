@@ -3,7 +3,7 @@
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual, type Bilingual, type Presentation } from '#evidence/messages/text.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
-import { examine, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/outcome.js';
+import { answerRequest, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/outcome.js';
 import { FIRST_DAY } from '../../today.js';
 
 /** What the banner says about a token that came without its document. A Yes stands in the lead, below the request for the document. */
@@ -13,11 +13,11 @@ export const answerForToken = ({ title, lead }: Presentation): Bilingual =>
     lead.ja.split('トークンのみの判定：')[1] ?? `${title.ja}${lead.ja}`,
   );
 
-export function examineNamed(
+export function answerNamed(
   request: Omit<VerifyRequest, 'published'> & Partial<VerifyRequest>,
   now: TaiNs = FIRST_DAY,
 ): VerifyOutcome {
   const geneses = request.files.filter(({ kind }) => kind === 'genesis');
   const published = geneses.map(({ bytes }) => hashGenesisFile(bytes).fingerprint).join(' ');
-  return examine({ published, ...request }, now);
+  return answerRequest({ published, ...request }, now);
 }

@@ -23,10 +23,10 @@ interface Reach {
 export function adviceAboutDoubts({ report }: RenderContext, phrases: Phrases): readonly string[] {
   const { concerns, devices, period } = report.content;
   const { advice } = phrases.say;
-  const standing = concerns.filter((concern) => putsInDoubt(concern, concerns));
-  if (standing.length === 0) return devices.some(({ audits }) => audits.inDoubt > 0) ? [advice.checkAll] : [];
-  const ofUnits = standing.filter(({ cause }) => cause === 'unitKey');
-  const reaches = standing
+  const inForce = concerns.filter((concern) => putsInDoubt(concern, concerns));
+  if (inForce.length === 0) return devices.some(({ audits }) => audits.inDoubt > 0) ? [advice.checkAll] : [];
+  const ofUnits = inForce.filter(({ cause }) => cause === 'unitKey');
+  const reaches = inForce
     .filter(({ cause }) => cause !== 'unitKey')
     .map((doubt) => reachOf(doubt, devices, period));
   return [

@@ -41,9 +41,11 @@ function backupOf(log: LongLog, scanError?: Error) {
     stateMachine,
     published: leaves.length,
     genesisFile: log.genesisFile,
-    devices: stateMachine
-      .devices()
-      .map(({ id, identity, standing }) => ({ device: id, identity, units: standing?.units ?? null })),
+    devices: stateMachine.devices().map(({ id, identity, standing: history }) => ({
+      device: id,
+      identity,
+      units: history?.units ?? null,
+    })),
   };
   return { stored: stored as unknown as StoredLog, scans };
 }

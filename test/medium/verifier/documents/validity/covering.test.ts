@@ -6,7 +6,7 @@ import { sha256 } from '#base/crypto.js';
 import { explicit, integer, octetString, oid, sequence, setOf } from '#base/der.js';
 import { oids } from '#base/oids.js';
 import { attributesUnderArchiveV3 } from '#verifier/documents/signatures/archived-attributes.js';
-import { examineSignatures } from '#verifier/documents/signatures/cades.js';
+import { checkSignatures } from '#verifier/documents/signatures/cades.js';
 import {
   readSignedData,
   readSignerInfo,
@@ -19,7 +19,7 @@ import { sample } from '../../../../support/verifier/documents/documents.js';
 
 async function stampsIn(file: Uint8Array): Promise<{ signature: Stamp; archives: readonly Stamp[] }> {
   const data = readSignedData(file);
-  const found = await examineSignatures(data, new Content([data.content ?? sample('invoice.txt')]));
+  const found = await checkSignatures(data, new Content([data.content ?? sample('invoice.txt')]));
   const stamps = found.filter(isFinding).filter(isStamp);
   const signature = stamps.find(({ kind }) => kind === 'signature') as Stamp;
   return { signature, archives: stamps.filter(({ kind }) => kind === 'archive') };

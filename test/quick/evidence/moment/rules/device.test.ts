@@ -6,7 +6,7 @@ import { deviceRules } from '#evidence/moment/rules/index.js';
 import { applyRules } from '#evidence/moment/rules/rule.js';
 
 function decisionFor(parts: DeviceFacts['parts']) {
-  const doubts: Partial<DeviceFacts['doubts']> = { standing: [] };
+  const doubts: Partial<DeviceFacts['doubts']> = { inForce: [] };
   return applyRules(deviceRules, {
     parts,
     doubts: doubts as DeviceFacts['doubts'],

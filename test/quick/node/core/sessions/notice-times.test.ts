@@ -88,13 +88,13 @@ test('only the notices of a stop and a release within an outage of the clocks sa
   stopAndRelease(world);
   const notices = readerOf(world)();
   t.deepEqual(timesOf(notices), ['exact', 'exact', 'notBefore', 'notBefore', 'exact', 'exact']);
-  const [exact, , standing] = notices.map(({ text }) => text);
-  t.regex(standing ?? '', /\nWhen: (.+)\n.*"not before \1"\.\nReason: inspection\n/);
-  t.is(standing?.split('\n').length, (exact?.split('\n').length ?? 0) + 1);
+  const [exact, , frozen] = notices.map(({ text }) => text);
+  t.regex(frozen ?? '', /\nWhen: (.+)\n.*"not before \1"\.\nReason: inspection\n/);
+  t.is(frozen?.split('\n').length, (exact?.split('\n').length ?? 0) + 1);
   t.regex(readerOf(world, { language: 'ja' })()[2]?.text ?? '', /UTC\) 以降」とお読みください。\n/);
 });
 
-test('an operator’s own text gets the line about a standing time too, with or without {at}', (t) => {
+test('an operator’s own text gets the line about a frozen time too, with or without {at}', (t) => {
   const world = running();
   failClocks(world);
   stopAndRelease(world);

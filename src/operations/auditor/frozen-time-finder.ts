@@ -9,8 +9,8 @@ interface Leaf {
   readonly leaf: Uint8Array;
 }
 
-/** Takes consecutive records, from any place in the log. The records that show an outage bear its standing time themselves. */
-export class StandingTimeFinder {
+/** Takes consecutive records, from any place in the log. The records that show an outage bear its frozen time themselves. */
+export class FrozenTimeFinder {
   readonly #outages = new ClockOutages();
 
   add({ index, leaf }: Leaf): void {
@@ -18,12 +18,12 @@ export class StandingTimeFinder {
   }
 
   get times(): ReadonlySet<bigint> {
-    return new Set(this.#outages.upTo().map(({ standingTime }) => standingTime));
+    return new Set(this.#outages.upTo().map(({ frozenTime }) => frozenTime));
   }
 }
 
 /** Reads only the part of a stored log that has the times of these records. @param shown in the order of the log */
-export async function readStandingTimes(
+export async function readFrozenTimes(
   log: Log,
   shown: readonly Pick<Leaf, 'index'>[],
 ): Promise<ReadonlySet<bigint>> {
@@ -33,7 +33,7 @@ export async function readStandingTimes(
   const size = await log.size();
   const start = await log.firstAt(await timeAt(log, first.index), size);
   const end = await log.firstAt((await timeAt(log, last.index)) + 1n, size);
-  const finder = new StandingTimeFinder();
+  const finder = new FrozenTimeFinder();
   // The genesis bears the time at which it was written, which may be later than that of the next records.
   for await (const leaf of log.leaves(Math.min(start, first.index), Math.max(end, last.index + 1)))
     finder.add(leaf);

@@ -20,7 +20,7 @@ export function earliestEvents({ events, clockOutages }: Facts): readonly Fact[]
   for (const fact of events) {
     const outage = clockOutages.find((one) => contains(one, fact.at) && mayCountEarly(fact, one));
     const previous = dated.findLast(({ device, at }) => device === fact.device && at <= (outage?.from ?? 0));
-    dated.push(outage === undefined ? fact : { ...fact, at: Math.max(outage.standingAt, previous?.at ?? 0) });
+    dated.push(outage === undefined ? fact : { ...fact, at: Math.max(outage.frozenAt, previous?.at ?? 0) });
   }
   return dated;
 }

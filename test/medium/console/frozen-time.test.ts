@@ -22,7 +22,7 @@ function changeClocks({ cluster }: TwoSubscribers, from: ClockState, to: ClockSt
   for (const node of ['n1', 'n2', 'n3']) cluster.propose(node, { kind: 'clockTransition', from, to, clock });
 }
 
-/** One stop and its release bear a standing time, and a later pair does not. */
+/** One stop and its release bear a frozen time, and a later pair does not. */
 function stoppedTwice(): TwoSubscribers {
   const world = new TwoSubscribers();
   changeClocks(world, 'acquiring', 'synchronised');
@@ -66,13 +66,13 @@ test.serial('staff read "not before" for the incident of that stop', async (t) =
 });
 
 for (const role of ['auditor', 'subscriber'] as const)
-  test.serial(`the Log marks the records with a standing time for the role ${role}`, async (t) => {
+  test.serial(`the Log marks the records with a frozen time for the role ${role}`, async (t) => {
     const world = stoppedTwice();
     const { ask } = await consoleOf(t, world, await nodeOf(t, world), role);
     const filter = { type: '', device: world.device, node: '', person: '', until: '', end: 0 };
     const stops = (await ask(findRecords, filter)).records.filter(({ type }) => type === 'stopOrder');
     t.deepEqual(
-      stops.map(({ fields, isStanding }) => [fields['reason'], isStanding]),
+      stops.map(({ fields, isFrozen }) => [fields['reason'], isFrozen]),
       [
         ['afterwards', undefined],
         ['in the outage', true],
@@ -83,7 +83,7 @@ for (const role of ['auditor', 'subscriber'] as const)
   });
 
 for (const reason of ['DEADLINE_EXCEEDED', 'CATCHING_UP', 'METHOD_UNKNOWN'] as const)
-  test.serial(`if the standing times fail with ${reason}, the Log states no time as exact`, async (t) => {
+  test.serial(`if the frozen times fail with ${reason}, the Log states no time as exact`, async (t) => {
     const world = stoppedTwice();
     const node = await nodeOf(t, world);
     node.node.backend.subscriberIndex.clockOutages = () => Promise.reject(new RpcError(reason));
@@ -91,12 +91,12 @@ for (const reason of ['DEADLINE_EXCEEDED', 'CATCHING_UP', 'METHOD_UNKNOWN'] as c
     const filter = { type: 'stopOrder', device: world.device, node: '', person: '', until: '', end: 0 };
     const { records } = await ask(findRecords, filter);
     t.deepEqual(
-      records.map(({ isStanding }) => isStanding),
+      records.map(({ isFrozen }) => isFrozen),
       [true, true],
     );
   });
 
-test.serial('a stop with a standing time proves no time without a lease', async (t) => {
+test.serial('a stop with a frozen time proves no time without a lease', async (t) => {
   const world = stoppedTwice();
   const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'subscriber');
   const { lapses } = await ask(tsas.deviceHistory, {

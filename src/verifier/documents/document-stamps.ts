@@ -3,14 +3,14 @@
 import { hexOf, latin1Of } from '#base/bytes.js';
 import type { UnsearchedPart } from '#evidence/reasons/table.js';
 import { revisionComparer } from './pdf/revisions.js';
-import { examineLink, examineStampFile, type Link } from './pairing/detached.js';
+import { checkLink, checkStampFile, type Link } from './pairing/detached.js';
 import type { Digests } from './pairing/digests.js';
 import { requireFewSignatures } from './limits.js';
 import { recall } from './memory.js';
 import { isPdfName, withoutExtension } from './names.js';
 import { containerNotOpened, outcomeOfError, outcomes, unlessUnreadable, unsupported } from './outcomes.js';
 import { isCutOff } from './pdf/cut-off.js';
-import { examinePdf, hasPdfHeader } from './pdf/stamps.js';
+import { findPdfStamps, hasPdfHeader } from './pdf/stamps.js';
 import type { Outcome } from './rows.js';
 import {
   bytesSource,
@@ -37,7 +37,7 @@ import { notSearched, warningsOfSignature, type Warning } from './warnings.js';
 /** A PDF has its header within this many bytes. */
 const HEAD_BYTES = 1_024;
 
-export interface Examination {
+export interface StampSearch {
   readonly file: DocumentFile;
   readonly links: readonly Link[];
   /** Detached signatures without a stamp. They can only cause warnings. */
@@ -51,7 +51,7 @@ export interface Examination {
   readonly withHash: boolean;
 }
 
-export interface Examined {
+export interface FoundStamps {
   readonly findings: readonly StampFinding[];
   readonly signatures?: readonly BareSignature[];
   /** Those that do not come from `findings`. */
@@ -62,25 +62,25 @@ export interface Examined {
 }
 
 /** Never throws, whatever the files hold. */
-export async function examineDocument(
-  { file, links, bareLinks = [], chooseLinks, isSearched, withHash }: Examination,
+export async function findStampsOfDocument(
+  { file, links, bareLinks = [], chooseLinks, isSearched, withHash }: StampSearch,
   digests: Digests,
-): Promise<Examined> {
-  const examineLinks = async (
+): Promise<FoundStamps> {
+  const checkLinks = async (
     found: readonly Link[],
-    document: Parameters<typeof examineLink>[1],
+    document: Parameters<typeof checkLink>[1],
   ): Promise<readonly Found[]> => {
     const findings: Found[] = [];
-    for (const link of found) findings.push(...(await examineLink(link, document)));
+    for (const link of found) findings.push(...(await checkLink(link, document)));
     return findings;
   };
   try {
     return await withSource(file, async (source) => {
       const found = (await chooseLinks?.(links, source)) ?? links;
       requireFewSignatures(found.length);
-      const beside = await examineLinks(found, { file, source, digests });
+      const beside = await checkLinks(found, { file, source, digests });
       const inside: readonly Found[] = isSearched
-        ? await recall(file, 'stamps inside', () => examineSource(file.name, source)).catch(
+        ? await recall(file, 'stamps inside', () => findEmbeddedStamps(file.name, source)).catch(
             (error: unknown) => [outcomeOfError(error)],
           )
         : [];
@@ -88,7 +88,7 @@ export async function examineDocument(
       const inner = inside.filter(isFinding);
       const isMoot = (finding: StampFinding): boolean =>
         outer.some(isStamp) ? lacksOnlyStamp(finding) : isUnopened(finding) && inner.length > 1;
-      const bare = (await examineLinks(bareLinks, { file, source, digests })).flatMap(asBareSignature);
+      const bare = (await checkLinks(bareLinks, { file, source, digests })).flatMap(asBareSignature);
       const signedEnds = inside.filter(isOfSignature).map(({ revisionEnd = source.size }) => revisionEnd);
       const compareAfter = revisionComparer(source, new Set(signedEnds));
       const compare: typeof compareAfter = (end) =>
@@ -114,7 +114,7 @@ export async function examineDocument(
     return {
       findings:
         links.length > 0 && error instanceof ReadError
-          ? (await examineLinks(links, outcome)).filter(isFinding)
+          ? (await checkLinks(links, outcome)).filter(isFinding)
           : [outcome],
       sha256: null,
       isUnread: error instanceof ReadError,
@@ -185,37 +185,37 @@ const containers: readonly (readonly [RegExp, Outcome])[] = [
 const signedFileNotOpened = containerNotOpened('signedFile');
 
 /** The file in a CAdES signature may have stamps and signatures of its own, which get no rows. */
-async function examineEnclosed(name: string, file: StampFile): Promise<readonly Outcome[]> {
+async function checkEnclosedFile(name: string, file: StampFile): Promise<readonly Outcome[]> {
   if (file.is !== 'cades' || file.data.content === null) return [];
   const found = await unlessUnreadable(
-    examineSource(withoutExtension(name), bytesSource(file.data.content), true),
+    findEmbeddedStamps(withoutExtension(name), bytesSource(file.data.content), true),
   );
   return found?.every((one) => one === outcomes.notPdf || one === outcomes.plainAttachment) === true
     ? []
     : [signedFileNotOpened];
 }
 
-async function examineSource(
+async function findEmbeddedStamps(
   name: string,
   source: ByteSource,
   isEnclosed = false,
 ): Promise<readonly Found[]> {
-  if (isPdfName(name) && (await hasPdfHeader(source))) return examinePdf(source, 0);
+  if (isPdfName(name) && (await hasPdfHeader(source))) return findPdfStamps(source, 0);
   const stampFile = await readStampFile(name, source);
   if (stampFile !== null)
     return isEnclosed
       ? [signedFileNotOpened]
       : [
-          ...(await examineStampFile(stampFile, outcomes.contentMissing)),
-          ...(await examineEnclosed(name, stampFile)),
+          ...(await checkStampFile(stampFile, outcomes.contentMissing)),
+          ...(await checkEnclosedFile(name, stampFile)),
         ];
   const text = latin1Of(await readBetween(source, 0, HEAD_BYTES));
   // Containers, such as tar, may begin with a PDF whose ranges do not count from their start.
   const headerAt = text.indexOf('%PDF-');
-  if (headerAt === 0 || (headerAt > 0 && isPdfName(name))) return examinePdf(source, headerAt);
+  if (headerAt === 0 || (headerAt > 0 && isPdfName(name))) return findPdfStamps(source, headerAt);
   if (isPdfName(name)) {
     // The header is stamped too, so damage to it is an alteration.
-    const findings = await examinePdf(source, 0);
+    const findings = await findPdfStamps(source, 0);
     return findings.filter(isFinding).every(lacksOnlyStamp)
       ? [outcomes.notPdf, ...findings.filter(isBareSignature)]
       : findings;
@@ -226,7 +226,7 @@ async function examineSource(
   )
     return [unsupported('ASiC')];
   if (text.startsWith('PK\x03\x04') && (await isSignedOfficeFile(source))) return [outcomes.officeSignature];
-  if (/^(\xef\xbb\xbf)?\s*</.test(text)) return examineXml(source);
+  if (/^(\xef\xbb\xbf)?\s*</.test(text)) return findXmlSignature(source);
   return containers.flatMap(([pattern, outcome]) => (pattern.test(name) ? [outcome] : []));
 }
 
@@ -237,7 +237,7 @@ const isSignedOfficeFile = async (source: ByteSource): Promise<boolean> =>
   );
 
 /** A signature stands at the beginning or at the end of its XML file. */
-async function examineXml(source: ByteSource): Promise<readonly Outcome[]> {
+async function findXmlSignature(source: ByteSource): Promise<readonly Outcome[]> {
   for (const start of [0, source.size - CHUNK_BYTES]) {
     const text = new TextDecoder().decode(await readBetween(source, start, start + CHUNK_BYTES));
     if (/uri\.etsi\.org\/01903|www\.w3\.org\/2000\/09\/xmldsig/.test(text)) return [unsupported('XAdES')];

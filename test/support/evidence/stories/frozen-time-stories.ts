@@ -17,7 +17,7 @@ import type { Scene } from './token-stories.js';
 const timeAt = (seconds: number): bigint => made.earliest + BigInt(Math.round(seconds * 1000)) * MS;
 
 /** In every story the last entry before the outage is an audit at this time. */
-const STANDING = -20;
+const FROZEN_AT = -20;
 const reason = 'precaution';
 
 interface Giving {
@@ -46,7 +46,7 @@ function give(scene: Scene, order: Order, { signedAt, seen, recordedAt, happened
   if (!accepted) throw new Error(refusal);
 }
 
-const inOutage = (signedAt: number): Giving => ({ signedAt, seen: STANDING, recordedAt: STANDING });
+const inOutage = (signedAt: number): Giving => ({ signedAt, seen: FROZEN_AT, recordedAt: FROZEN_AT });
 const inTime = (at: number): Giving => ({ signedAt: at - 0.05, seen: at - 1, recordedAt: at });
 
 const stop = ({ device }: AuditedDevice): Order => ({ command: 'stopClient', device, reason });
@@ -81,7 +81,7 @@ const partnerStopsAt =
     const partner = scene.partner();
     scene.at(-50, partner).audit();
     give(scene, stop(partner), inTime(-30));
-    acknowledge(scene.pass(STANDING), partner, STANDING, stoppedAt);
+    acknowledge(scene.pass(FROZEN_AT), partner, FROZEN_AT, stoppedAt);
     scene.pass(60);
   };
 
@@ -90,12 +90,12 @@ const NO_TIME = /when the TAA may have had no time/;
 /** `reason` is matched against the first line of the answer. */
 type Story = readonly [answer: Answer, reason: RegExp, tell: (scene: Scene) => void];
 
-export const standingTimeStories: Readonly<Record<string, Story>> = {
+export const frozenTimeStories: Readonly<Record<string, Story>> = {
   'its TSA is stopped later in the outage': [
     'notShown',
     NO_TIME,
     (scene) => {
-      give(scene.pass(STANDING), stop(scene.tsa), inOutage(17));
+      give(scene.pass(FROZEN_AT), stop(scene.tsa), inOutage(17));
       give(scene, release(scene.tsa), inTime(100));
       scene.pass(110);
     },
@@ -104,7 +104,7 @@ export const standingTimeStories: Readonly<Record<string, Story>> = {
     'notShown',
     NO_TIME,
     (scene) => {
-      give(scene.pass(STANDING), stop(scene.tsa), inOutage(17));
+      give(scene.pass(FROZEN_AT), stop(scene.tsa), inOutage(17));
       give(scene, release(scene.tsa), inOutage(40));
       scene.pass(110);
     },
@@ -112,13 +112,13 @@ export const standingTimeStories: Readonly<Record<string, Story>> = {
   'the signer of that stop has a clock that is behind': [
     'notShown',
     NO_TIME,
-    (scene) => give(scene.pass(STANDING), stop(scene.tsa), inOutage(-3000)),
+    (scene) => give(scene.pass(FROZEN_AT), stop(scene.tsa), inOutage(-3000)),
   ],
-  'a node carries out a stop later in the outage, and a release bears the standing time': [
+  'a node carries out a stop later in the outage, and a release bears the frozen time': [
     'notShown',
     NO_TIME,
     (scene) => {
-      give(scene.pass(STANDING), stop(scene.tsa), { ...inOutage(17), happenedAt: 17 });
+      give(scene.pass(FROZEN_AT), stop(scene.tsa), { ...inOutage(17), happenedAt: 17 });
       give(scene, release(scene.tsa), inOutage(40));
       scene.pass(110);
     },
@@ -127,7 +127,7 @@ export const standingTimeStories: Readonly<Record<string, Story>> = {
     'notShown',
     NO_TIME,
     (scene) => {
-      give(scene.pass(STANDING), { command: 'suspendCredential', ...key(scene.tsa) }, inOutage(17));
+      give(scene.pass(FROZEN_AT), { command: 'suspendCredential', ...key(scene.tsa) }, inOutage(17));
       give(scene, { command: 'restoreCredential', ...key(scene.tsa) }, inTime(100));
       scene.pass(110);
     },
@@ -136,8 +136,8 @@ export const standingTimeStories: Readonly<Record<string, Story>> = {
     'notShown',
     NO_TIME,
     (scene) => {
-      give(scene.pass(STANDING), emergency, inOutage(17));
-      acknowledge(scene, scene.tsa, STANDING, 17);
+      give(scene.pass(FROZEN_AT), emergency, inOutage(17));
+      acknowledge(scene, scene.tsa, FROZEN_AT, 17);
       resume(scene, inTime(100));
       scene.pass(110);
     },
@@ -145,13 +145,13 @@ export const standingTimeStories: Readonly<Record<string, Story>> = {
   'its TSA was stopped while time ran': [
     'no',
     /a stop order stood since [^(]*\d[^(]* \(/,
-    (scene) => give(scene.pass(STANDING), stop(scene.tsa), inTime(-10)),
+    (scene) => give(scene.pass(FROZEN_AT), stop(scene.tsa), inTime(-10)),
   ],
   'its TSA was stopped before the outage, and is released in it': [
     'no',
     /the TSA had been stopped, and no audit was passed since .* at the latest/,
     (scene) => {
-      give(scene.pass(-60), stop(scene.tsa), inTime(STANDING));
+      give(scene.pass(-60), stop(scene.tsa), inTime(FROZEN_AT));
       give(scene, release(scene.tsa), inOutage(17));
       scene.pass(110);
     },
@@ -159,13 +159,13 @@ export const standingTimeStories: Readonly<Record<string, Story>> = {
   'a node carried out a stop earlier in the outage': [
     'no',
     /a stop order stood/,
-    (scene) => give(scene.pass(STANDING), stop(scene.tsa), { ...inOutage(-10), happenedAt: -10 }),
+    (scene) => give(scene.pass(FROZEN_AT), stop(scene.tsa), { ...inOutage(-10), happenedAt: -10 }),
   ],
   'the service was suspended while time ran, and the TSA acknowledged that': [
     'no',
     /a stop order stood since .* at the latest/,
     (scene) => {
-      give(scene.pass(STANDING), emergency, inTime(-10));
+      give(scene.pass(FROZEN_AT), emergency, inTime(-10));
       acknowledge(scene, scene.tsa, -9.9, -9.95);
     },
   ],
@@ -185,7 +185,7 @@ export const standingTimeStories: Readonly<Record<string, Story>> = {
   ],
   'the partner acknowledged its stop before it': ['yes', /vouched for/, partnerStopsAt(-10)],
   'the partner acknowledged its stop without a time': ['yes', /vouched for/, partnerStopsAt(null)],
-  'the partner acknowledged its stop after it, in a record with a standing time': [
+  'the partner acknowledged its stop after it, in a record with a frozen time': [
     'notShown',
     /standby|d-[0-9a-f]+/,
     partnerStopsAt(17),

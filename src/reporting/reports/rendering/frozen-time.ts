@@ -18,10 +18,10 @@ export function recordedLabels(
   utc: (time: TaiNs) => string,
   words: ReportMessages,
 ): (time: TaiNs, zone?: string) => string {
-  const standing = new Set(outages.map(({ standingTime }) => standingTime));
+  const frozenTimes = new Set(outages.map(({ frozenTime }) => frozenTime));
   return (time, zone = '') => {
     if (time === 0n) return words.beforeFirstTime;
-    return standing.has(time) ? words.notBefore(utc(time) + zone) : utc(time) + zone;
+    return frozenTimes.has(time) ? words.notBefore(utc(time) + zone) : utc(time) + zone;
   };
 }
 
@@ -44,11 +44,11 @@ const ofMissedAudits: readonly UnservedCause[] = ['noAudit', 'inconclusive', 'no
 export function timeWithoutClock({ device, availability }: DeviceReport, shown: RenderContext): Spans {
   const { concerns, period: month } = shown.report.content;
   const spans: Span[] = [];
-  for (const { standingTime, noClock } of shown.names.background?.clockOutages ?? []) {
-    const outage = noClock && intersectSpans({ from: standingTime, to: noClock.until ?? month.to }, month);
+  for (const { frozenTime, noClock } of shown.names.background?.clockOutages ?? []) {
+    const outage = noClock && intersectSpans({ from: frozenTime, to: noClock.until ?? month.to }, month);
     if (outage === null) continue;
     const kinds = concerns
-      .filter((concern) => concern.reported === standingTime && [device, ''].includes(concern.device))
+      .filter((concern) => concern.reported === frozenTime && [device, ''].includes(concern.device))
       .map(({ kind }) => kind);
     for (const period of availability.periods) {
       const part = intersectSpans(period, outage);

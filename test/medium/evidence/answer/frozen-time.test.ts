@@ -10,13 +10,13 @@ import { compareWithPython } from '../../../support/answers/python.js';
 import { emptySummary } from '../../../support/answers/summary.js';
 import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import { hasPython } from '../../../support/evidence/second-verifier.js';
-import { standingTimeStories } from '../../../support/evidence/stories/standing-time-stories.js';
+import { frozenTimeStories } from '../../../support/evidence/stories/frozen-time-stories.js';
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { askAudits } from '../../../support/evidence/asking.js';
 
-for (const [title, [answer, reason, tell]] of Object.entries(standingTimeStories))
-  test(`around a standing time, a token gets ${answer} if ${title}`, async (t) => {
+for (const [title, [answer, reason, tell]] of Object.entries(frozenTimeStories))
+  test(`around a frozen time, a token gets ${answer} if ${title}`, async (t) => {
     const scene = new Scene();
     tell(scene);
     const { files } = await scene.idle(4).fetch();

@@ -4,15 +4,15 @@ import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { nullIfRpcError } from '../cluster-client/refusals.js';
 
-export type StandingTimes = Pick<ReadonlySet<bigint>, 'has'>;
+export type FrozenTimes = Pick<ReadonlySet<bigint>, 'has'>;
 
-export const NO_STANDING_TIMES: StandingTimes = new Set();
+export const NO_FROZEN_TIMES: FrozenTimes = new Set();
 
 /** "Not before" is true of every record, so that is all that a screen says while no node can tell which times are exact. */
-const ANY_TIME: StandingTimes = { has: () => true };
+const ANY_TIME: FrozenTimes = { has: () => true };
 
 /** Never fails for an error of the nodes, because the records themselves must be shown all the same. */
-export async function fetchStandingTimes(connection: Connection): Promise<StandingTimes> {
+export async function fetchFrozenTimes(connection: Connection): Promise<FrozenTimes> {
   const listed = await connection.call('ListStandingTimes', {}).catch(nullIfRpcError);
   return listed === null ? ANY_TIME : new Set(listed.value.timesTaiNs);
 }
@@ -20,9 +20,9 @@ export async function fetchStandingTimes(connection: Connection): Promise<Standi
 /** The time of a record as a terminal shows it. @param label writes an exact time */
 export function recordedTimeText(
   time: bigint,
-  standing: StandingTimes,
+  frozenTimes: FrozenTimes,
   label: (time: TaiNs) => string,
 ): string {
   if (time === 0n) return 'before the first cluster time';
-  return `${standing.has(time) ? 'not before ' : ''}${label(taiNs(time))}`;
+  return `${frozenTimes.has(time) ? 'not before ' : ''}${label(taiNs(time))}`;
 }

@@ -55,8 +55,8 @@ export function* clockOutage(world: World): Story {
   const endObstacle = facts.obstruct('noClock', null);
   // Entries that were stamped just before are still being committed.
   yield 100 * MS;
-  const standing = cluster.clusterTime;
-  const begun: ClockOutage = { from, to: Infinity, standingAt: time.instantOf(standing), preparedBefore: [] };
+  const frozen = cluster.clusterTime;
+  const begun: ClockOutage = { from, to: Infinity, frozenAt: time.instantOf(frozen), preparedBefore: [] };
   facts.clockOutages.push(begun);
   outage = begun;
   yield length;
@@ -66,7 +66,7 @@ export function* clockOutage(world: World): Story {
   yield () => act() && requests();
   // The lists that have waited get the time to be sent again.
   yield 8 * S;
-  world.disturb({ from: begun.standingAt, to: time.now });
+  world.disturb({ from: begun.frozenAt, to: time.now });
 }
 
 function* keepAsking({ world, after }: Stage): Story {
@@ -120,13 +120,13 @@ function reportedSince({ cluster }: World, stolenAt: TaiNs): TaiNs | null {
  */
 function* steal({ world, host, during, after }: Stage, isNodeCareless: boolean): Story {
   const { time, facts, cluster, description } = world;
-  const { standingAt } = yield* during();
+  const { frozenAt } = yield* during();
   yield S;
   const stolenAt = time.tai();
   const unitTheft = newTheft(world, host.unit);
   const theft = newTheft(world);
   yield 1200 * MS;
-  const tokens = forge(world, host, host.unit, unitTheft, standingAt);
+  const tokens = forge(world, host, host.unit, unitTheft, frozenAt);
   facts.tokens.push(...tokens.map((token) => ({ ...token, listed: { at: time.now, theft } })));
   const list = [host.device, tokens, description.seed % 4 < 2] as const;
   if (!isNodeCareless) host.sdk?.sendList(...list);
@@ -136,7 +136,7 @@ function* steal({ world, host, during, after }: Stage, isNodeCareless: boolean):
   yield world.intervals(1, 2);
   const since = isNodeCareless ? reportedSince(world, stolenAt) : stolenAt;
   const { spki } = host.installation.key;
-  world.disturb({ from: standingAt, to: Infinity });
+  world.disturb({ from: frozenAt, to: Infinity });
   const order = {
     command: 'revokeCredential',
     device: host.device,

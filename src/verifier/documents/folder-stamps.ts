@@ -4,12 +4,12 @@ import { hexOf } from '#base/bytes.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { Reason } from '#evidence/reasons/reason.js';
-import { lacksOnlyStamp, type Examined } from './examine.js';
+import { lacksOnlyStamp, type FoundStamps } from './document-stamps.js';
 import { isAsked, type Folder } from './folder.js';
 import { addTo, baseName } from './names.js';
 import { namedAfterOther, notCountedFor, outcomes, unlessUnreadable } from './outcomes.js';
 import { copyFinder } from './pairing/copies.js';
-import { examineCountingStamps } from './pairing/counting.js';
+import { findCountingStamps } from './pairing/counting.js';
 import type { Link } from './pairing/detached.js';
 import { isFromOutside, isKeptFor, pairFolder } from './pairing/pairs.js';
 import type { Outcome, PackedFile } from './rows.js';
@@ -17,7 +17,7 @@ import { withOpenFile, type DocumentFile } from './source.js';
 import { isStamp, type StampFinding } from './stamp.js';
 import { isStampMismatch, notSearched, warningsOfContents, type Warning } from './warnings.js';
 
-export interface ExaminedFile extends Examined {
+export interface FileWithStamps extends FoundStamps {
   readonly file: DocumentFile;
   /** If it is a stamped ZIP file. */
   readonly contents?: readonly PackedFile[];
@@ -39,11 +39,11 @@ interface Options {
  * A file in the ZIP file gets a result too if it has a stamp of its own.
  * @param judge is asked only which of several stamps count (./pairing/counting.ts)
  */
-export async function* examineFolder(
+export async function* findStampsInFolder(
   folder: Folder,
   judge: Judge,
   { withHashes = false, onProgress }: Options,
-): AsyncGenerator<ExaminedFile, void> {
+): AsyncGenerator<FileWithStamps, void> {
   const { files, skipped, zips, containers } = folder;
   const asked = files.filter(isAsked);
   const pairs = folder.pairs ?? (await pairFolder(folder, onProgress));
@@ -76,10 +76,10 @@ export async function* examineFolder(
   /** Those that have not counted for a document, and what their own line says about that. */
   const ignored = new Map<DocumentFile, Outcome>();
 
-  const examineWithLinks = async (
+  const findStampsWithLinks = async (
     file: DocumentFile,
     stampsOfZip: readonly StampFinding[] = [],
-  ): Promise<ExaminedFile> => {
+  ): Promise<FileWithStamps> => {
     const own = links.get(file) ?? [];
     const candidates = {
       file,
@@ -96,7 +96,7 @@ export async function* examineFolder(
       examined,
       links: counted,
       matchingTimes = [],
-    } = await examineCountingStamps(candidates, digests, judge);
+    } = await findCountingStamps(candidates, digests, judge);
     for (const { stampFile } of counted) counting.add(stampFile);
     for (const { stampFile, isMatched } of own)
       if (!counting.has(stampFile))
@@ -109,11 +109,11 @@ export async function* examineFolder(
     };
   };
 
-  const examine = async (
+  const findStampsInFile = async (
     file: DocumentFile,
     stampsOfZip?: readonly StampFinding[],
-  ): Promise<ExaminedFile> => {
-    const examined = await examineWithLinks(file, stampsOfZip);
+  ): Promise<FileWithStamps> => {
+    const examined = await findStampsWithLinks(file, stampsOfZip);
     digests.forget(file);
     onProgress?.(++filesDone, asked.length);
     const namesake = pairs.namedAfter.get(file);
@@ -132,23 +132,23 @@ export async function* examineFolder(
   };
 
   /** The files in it get a line only for stamps of their own. */
-  const examineZip = async (
+  const findStampsInZip = async (
     zip: DocumentFile,
     entries: readonly DocumentFile[],
-  ): Promise<readonly ExaminedFile[]> => {
-    const outer = await examine(zip);
+  ): Promise<readonly FileWithStamps[]> => {
+    const outer = await findStampsInFile(zip);
     const stampsOfZip = outer.findings
       .filter(isStamp)
       .map((stamp) => ({ ...stamp, remarks: byStampOfZip, zip: zip.name }));
     const contents: PackedFile[] = [];
-    const lines: ExaminedFile[] = [];
+    const lines: FileWithStamps[] = [];
     const warnings: [file: string, Warning][] = [];
     /** A file that has no line of its own brings the ZIP file into its periods. */
     const onLineOfZip = [outer];
     const timesOfZip = stampsOfZip.map(({ time }) => time);
     let isAnyUnread = false;
     for (const entry of entries) {
-      const inner = documents.has(entry) ? await examine(entry, stampsOfZip) : undefined;
+      const inner = documents.has(entry) ? await findStampsInFile(entry, stampsOfZip) : undefined;
       const sha256 = inner === undefined ? await hashIfAsked(entry) : inner.sha256;
       const path = entry.name.slice(zip.name.length + 1);
       contents.push({ file: path, sha256 });
@@ -183,9 +183,9 @@ export async function* examineFolder(
   for (const file of documents) {
     const entries = stampedZips.get(file);
     const container = containers.get(file);
-    if (entries !== undefined) yield* await examineZip(file, entries);
+    if (entries !== undefined) yield* await findStampsInZip(file, entries);
     else if (container === undefined || !stampedZips.has(container)) {
-      const examined = await examine(file);
+      const examined = await findStampsInFile(file);
       yield examined.findings.length > 0
         ? examined
         : {
@@ -197,11 +197,11 @@ export async function* examineFolder(
   // A token that no document has accepted must not leave the check.
   for (const [file, why] of ignored)
     if (!counting.has(file) && !documents.has(file))
-      yield explainLoneStamps(await examineWithLinks(file), why);
+      yield explainLoneStamps(await findStampsWithLinks(file), why);
 }
 
 /** Replaces "no file here matches it" with the reason why the stamp file has no document. */
-const explainLoneStamps = (examined: ExaminedFile, fault: Outcome): ExaminedFile => ({
+const explainLoneStamps = (examined: FileWithStamps, fault: Outcome): FileWithStamps => ({
   ...examined,
   findings: examined.findings.map((finding) =>
     isStamp(finding) && finding.fault === outcomes.contentMissing ? { ...finding, fault } : finding,
