@@ -253,5 +253,8 @@ export function overallResult(
   return answers.includes('provisional') ? 'provisional' : 'yes';
 }
 
+export const unmatchedStampFiles = ({ rows }: DocumentResult): readonly string[] =>
+  rows.filter(({ document, answer }) => document !== null && answer === 'altered').map(({ file }) => file);
+
 export const collectMissingLists = (rows: readonly Pick<CheckRow, 'missingLists'>[]): readonly string[] =>
   [...new Set(rows.flatMap(({ missingLists }) => missingLists ?? []))].sort();

@@ -9,7 +9,13 @@ import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { publishedBy } from '#evidence/coverage/judge.js';
 import { addTo, isTokenName, PROOF_EXTENSION, unnumberedPath, withoutExtension } from '../documents/names.js';
 import type { CheckRecord, RefusedEvidence } from '../documents/record.js';
-import { collectMissingLists, isMatching, needsReview, type DocumentResult } from '../documents/rows.js';
+import {
+  collectMissingLists,
+  isMatching,
+  needsReview,
+  unmatchedStampFiles,
+  type DocumentResult,
+} from '../documents/rows.js';
 import { isStampMismatch } from '../documents/warnings.js';
 
 export type FileProblem =
@@ -49,6 +55,8 @@ export interface StepAdvice {
   readonly isIntact?: true;
   /** The stamp files that do not match the documents. The reader may have taken the wrong ones. */
   readonly unmatchedStampFiles?: readonly string[];
+  /** The reader has demanded an outside date, and the stamps have none under the reader's roots. */
+  readonly lacksOutsideDate?: boolean;
   /** The evidence knows none of the documents' TSAs. */
   readonly isTsaUnknown?: boolean;
 }
@@ -117,9 +125,6 @@ const brokenStampFiles = ({ rows }: DocumentResult): readonly string[] =>
     .filter(({ answer, time, file }) => answer === 'unreadable' && time === null && isTokenName(file))
     .map(({ file }) => file);
 
-const unmatchedStampFiles = ({ rows }: DocumentResult): readonly string[] =>
-  rows.filter(({ document, answer }) => document !== null && answer === 'altered').map(({ file }) => file);
-
 function problemOfDocument(
   document: DocumentResult,
   strayProofs: ReadonlySet<string>,
@@ -150,19 +155,37 @@ const needsCrl = ({ reasonCodes, next }: DocumentResult): boolean =>
 const lacksOnlyDate = ({ next, integrity }: DocumentResult): boolean =>
   next === 'askSender' && isMatching(integrity);
 
+/** A PDF holds its stamp, so it must not share the step of a document whose stamp file may be the wrong one. */
 const failsItsStampFile = (document: DocumentResult): boolean =>
   document.next === 'askSender' && unmatchedStampFiles(document).length > 0;
 
+const lacksOutsideDate = ({ next, reasonCodes }: DocumentResult): boolean =>
+  next === 'askForProof' &&
+  (reasonCodes.includes('NO_OUTSIDE_DATE') || reasonCodes.includes('OUTSIDE_DATE_REFUSED'));
+
+const awaitsPublication = ({ next, time }: DocumentResult, now: TaiNs): boolean =>
+  (next === 'fetchEvidence' || next === 'fetchLists') &&
+  time !== null &&
+  pendingPublication(time, now) !== null;
+
+/** In the order in which equally urgent steps are given. */
+const stepCauses = ['outsideDate', 'other', 'stampFile', 'publication'] as const;
+type StepCause = (typeof stepCauses)[number];
+
+/** Documents share a step only if it has the same cause. For example, an old stamp need not wait for the evidence of a new one. */
+function causeOfStep(document: DocumentResult, now: TaiNs): StepCause {
+  if (failsItsStampFile(document)) return 'stampFile';
+  if (lacksOutsideDate(document)) return 'outsideDate';
+  return awaitsPublication(document, now) ? 'publication' : 'other';
+}
+
 export function stepsFor(documents: readonly DocumentResult[], now: TaiNs): readonly Advice[] {
   const others = documents.filter((one) => !needsCrl(one) && !lacksOnlyDate(one));
-  // A PDF holds its stamp, so it must not share the step of a document whose stamp file may be the wrong one.
-  const mismatched = others.filter(failsItsStampFile);
-  const rest = others.filter((one) => !failsItsStampFile(one));
+  const withCause = (cause: StepCause) => others.filter((one) => causeOfStep(one, now) === cause);
   const ofDates = listSteps(documents.filter(lacksOnlyDate), now);
   const ofCrls = listSteps(documents.filter(needsCrl), now);
   const ofTaas = [
-    ...listSteps(rest, now),
-    ...listSteps(mismatched, now),
+    ...stepCauses.flatMap((cause) => listSteps(withCause(cause), now)),
     ...ofDates.map((step) => ({ ...step, isIntact: true as const })),
   ];
   return [
@@ -184,6 +207,7 @@ function listSteps(documents: readonly DocumentResult[], now: TaiNs): readonly (
       publishedAt: times.length === 0 ? null : pendingPublication(times.reduce(max), now),
       missingLists: collectMissingLists(own.flatMap(({ rows }) => rows)),
       unmatchedStampFiles: own.flatMap(unmatchedStampFiles),
+      lacksOutsideDate: own.every(lacksOutsideDate),
       isTsaUnknown: own.every(({ answer }) => answer === 'noEvidence'),
     };
   });

@@ -208,8 +208,8 @@ function missingListLines({ documents, servedLists = [] }: CheckRecord): readonl
     const statuses = [...new Set(names.map((name) => absent.get(name)))].join(', ');
     lines.push(
       bilingual(
-        `The server ${address} does not have these lists (HTTP ${statuses}): ${abridged(names)}. A list is published within four days, if the TSA has agreed. For an older stamp, ask the TSA for a proof file, and tell the TAA.`,
-        `サーバ ${address} に次の一覧がありません（HTTP ${statuses}）：${abridged(names)}。TSA が同意していれば、一覧は 4 日以内に公開されます。それより古いタイムスタンプについては、TSA に証明ファイルを請求し、TAA にも連絡してください。`,
+        `The server ${address} has not given these lists (HTTP ${statuses}): ${abridged(names)}. A list is published within four days, if the TSA has agreed. For an older stamp, ask the TSA for a proof file, and tell the TAA.`,
+        `サーバ ${address} から次の一覧を取得できませんでした（HTTP ${statuses}）：${abridged(names)}。TSA が同意していれば、一覧は 4 日以内に公開されます。それより古いタイムスタンプについては、TSA に証明ファイルを請求し、TAA にも連絡してください。`,
       ),
     );
   }

@@ -148,6 +148,12 @@ const addOwnStampFile = bilingual(
   'この文書のタイムスタンプのファイルを追加し忘れたか取り違えた場合は「ファイルを選択」から追加し、そうでなければ原本とそのタイムスタンプを提供者に請求して、届いたら「選択を解除」を押してから検証し直してください。',
 );
 
+/** People take that field for the roots of the documents' own TSA. */
+const withdrawDemand = bilingual(
+  'You have chosen roots at “Demand an outside date”, and the stamp has no such date under them: for an ordinary check, press “Start again” and leave that field empty; otherwise check the roots, or ask the TSA for a new proof file.',
+  '「外部による日付の証明を要求」で選択したルート証明書では日付の証明を確認できないため、通常の検証であれば「選択を解除」を押してこの欄を空のまま検証し直し、証明が必要であればルート証明書を確認するか、新しい証明ファイルを TSA に請求してください。',
+);
+
 const comparedWith = bilingual(
   'The document was compared with this stamp file.',
   '文書は、このタイムスタンプのファイルと照合しました。',
@@ -209,6 +215,7 @@ function awaitsPublication({ step, publishedAt }: StepAdvice, { isPublished }: M
 export function stepOfAnswer(advice: StepAdvice, means: Means): Step {
   const { step, askAgainAt, publishedAt, missingLists, unmatchedStampFiles = [] } = advice;
   if (advice.isIntact === true) return { text: askAboutDate };
+  if (advice.lacksOutsideDate === true) return { text: withdrawDemand };
   if (advice.needsCrl === true) return { text: crlText(askAgainAt) };
   if (step === 'askSender' && unmatchedStampFiles.length > 0)
     return { text: addOwnStampFile, details: [aboutFiles(unmatchedStampFiles, comparedWith)] };

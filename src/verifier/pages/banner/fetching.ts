@@ -5,7 +5,6 @@ import {
   bidiIsolate,
   bilingual,
   joinSentences,
-  untranslated,
   type Bilingual,
 } from '#evidence/messages/text.js';
 import { abridged } from '../../documents/output/summary.js';
@@ -43,7 +42,9 @@ function retryStep({ url, fault }: FailedFetch, button: Bilingual): Step {
     `Press “${button.en}” to try again; ${remedy.en}.`,
     `「${button.ja}」を押して再試行し、${remedy.ja}。`,
   );
-  const address = untranslated(bidiIsolate(fault.detail === undefined ? url : `${url} (${fault.detail})`));
+  // The detail exists only in English, and `what` names the cause in both languages.
+  const detailed = fault.detail === undefined ? url : `${url} (${fault.detail})`;
+  const address = bilingual(bidiIsolate(detailed), bidiIsolate(url));
   return {
     text: joinSentences(asSentence(what), retry),
     isWhole: true,

@@ -185,7 +185,7 @@ test.serial(
     t.deepEqual([requests, await barriersOf(page)], [[], []]);
     await button.click();
     await says('The server answers with an error (HTTP 500)');
-    t.notRegex(await page.locator('main').innerText(), /does not have/);
+    t.notRegex(await page.locator('main').innerText(), /has not given/);
     isDown = false;
     await button.click();
     await says('The server has not given them (HTTP 404)');
@@ -388,7 +388,7 @@ test.serial(
     await says('1 document: 1 Yes, by audits');
     await page.getByText('More options').click();
     await give('Demand an outside date', 'second.crt', second.root);
-    await says('1 document: 1 Not shown');
+    await says(/1 document: 1 Not shown\.\s.*You have chosen roots at “Demand an outside date”/);
     await give('Demand an outside date', 'genesis', scene.tsa.genesisFile);
     await says('The file of roots holds no certificate');
     await give('Demand an outside date', 'first.crt', first.root);

@@ -92,7 +92,7 @@ test.serial(
     await says(`/taa/${EVIDENCE}`);
     site.files.set(EVIDENCE, evidence);
     await button.click();
-    await says('does not have these lists (HTTP 403)');
+    await says('has not given these lists (HTTP 403)');
     site.files.set(list.name, list.bytes.subarray(0, -9));
     await button.click();
     await says(/The server's file is damaged or wrong\..*tell the TAA/);

@@ -1,7 +1,7 @@
 /** Builds the report of a check of documents for an examiner. The verification page, `taactl check --report` and `taa/verify` all use this report. */
 
 import type { Language } from '#base/language.js';
-import { isCovered } from '#evidence/answer/answer.js';
+import { isCovered, isYes } from '#evidence/answer/answer.js';
 import { gravestFirst } from '#evidence/answer/rankings.js';
 import {
   bidiIsolate,
@@ -30,7 +30,7 @@ import {
   withWarnings,
 } from '../summary.js';
 import type { CheckRecord } from '../../record.js';
-import { needsReview, type DocumentResult } from '../../rows.js';
+import { needsReview, unmatchedStampFiles, type DocumentResult } from '../../rows.js';
 import {
   listCounts,
   documentCells,
@@ -96,6 +96,13 @@ const results = {
       'タイムスタンプの付与後に変更された文書があります',
     ),
   },
+  unmatched: {
+    tone: 'bad',
+    title: bilingual(
+      'A document does not match its stamp file',
+      'タイムスタンプのファイルと一致しない文書があります',
+    ),
+  },
   altered: {
     tone: 'bad',
     title: bilingual(
@@ -111,14 +118,16 @@ const MAX_RESULTS_IN_SENTENCE = 2;
 /** One sentence. */
 export function countsLine(record: CheckRecord): Bilingual {
   const { documents } = record;
-  const open = documents.filter(({ answer }) => !isCovered(answer)).length;
   const counts = countShownAnswers(documents);
-  if (open === 0 || listCounts(counts).length <= MAX_RESULTS_IN_SENTENCE)
+  const areAllCovered = documents.every(({ answer }) => isCovered(answer));
+  if (areAllCovered || listCounts(counts).length <= MAX_RESULTS_IN_SENTENCE)
     return totalsAfter(documentCount(record), counts);
+  // The reader takes the rest for settled, which a provisional answer is not.
+  const open = documents.filter(({ answer }) => !isYes(answer)).length;
   const { en, ja } = documentCount(record);
   return bilingual(
     `${en}: ${open} ${open === 1 ? 'needs' : 'need'} attention.`,
-    `${ja}のうち、確認できなかったものは ${open} 件です。`,
+    `${ja}のうち、確認が済んでいないものは ${open} 件です。`,
   );
 }
 
@@ -160,15 +169,30 @@ export function attentionLines(record: Paper): readonly Bilingual[] {
   );
 }
 
+/** Nothing tells an edit from the stamp file of another document, so the title claims neither. */
+const failsOnlyStampFile = (document: DocumentResult): boolean =>
+  document.reasonCodes.includes('DOCUMENT_ALTERED') &&
+  !document.reasonCodes.includes('TOKEN_ALTERED') &&
+  unmatchedStampFiles(document).length > 0;
+
 function chooseTitle(record: CheckRecord): keyof typeof results {
   const totals = countAnswers(record.documents);
   const result = sumUpCheck(record);
+  const altered = record.documents.filter(({ answer }) => answer === 'altered');
+  if (result === 'altered' && altered.every(failsOnlyStampFile)) return 'unmatched';
   if (result === 'incomplete' && 'changed' in totals) return 'changed';
   if (result === 'incomplete' && record.documents.some(needsReview)) return 'review';
   const hasWarning = withWarnings(record).length > 0 || contradictionLine(record) !== null;
   if (result !== 'yes') return result;
   if (hasWarning) return 'warnings';
   return record.documents.every(({ isConfirmed }) => isConfirmed) ? 'yes' : 'vouched';
+}
+
+/** A title about every document must not cover those that the period leaves out. */
+function titleInPeriod(record: CheckRecord, title: Bilingual): Bilingual {
+  const isAboutAll = ['yes', 'unaudited'].includes(sumUpCheck(record));
+  if (!isAboutAll || record.hidden.documents === 0) return title;
+  return bilingual(`Within the period only: ${title.en}`, `対象期間内のみ：${title.ja}`);
 }
 
 export function resultHeadline(record: Paper): Headline {
@@ -183,8 +207,10 @@ export function resultHeadline(record: Paper): Headline {
     laboratoryLine(record),
   );
   const lines = [...attentionLines(record), unfetchedLine(record), summary].filter((line) => line !== null);
+  const { tone, title } = results[chooseTitle(record)];
   return {
-    ...results[chooseTitle(record)],
+    tone,
+    title: titleInPeriod(record, title),
     lead: bilingual(lines.map(({ en }) => en).join('\n'), lines.map(({ ja }) => ja).join('\n')),
   };
 }

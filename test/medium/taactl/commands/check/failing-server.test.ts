@@ -334,7 +334,7 @@ test('the holder learns of a list that the server lacks, and of evidence that is
   server.faults.set(site.list, (response) => response.writeHead(404).end());
   const summary = (await site.run(flags)).out.replaceAll(/\s+/g, ' ');
   t.true(
-    summary.includes(`The server ${server.address} does not have these lists (HTTP 404): ${site.list}`),
+    summary.includes(`The server ${server.address} has not given these lists (HTTP 404): ${site.list}`),
     summary,
   );
   t.notRegex(summary, /Lists not given/);
