@@ -152,15 +152,15 @@ const needsCrl = ({ reasonCodes, next }: DocumentResult): boolean =>
   (next === 'wait' || next === 'fetchEvidence') &&
   (reasonCodes.includes('ADD_CRL') || reasonCodes.includes('ADD_CRL_AFTER'));
 
-const lacksOnlyDate = ({ next, integrity }: DocumentResult): boolean =>
-  next === 'askSender' && isMatching(integrity);
+const lacksOnlyDate = (document: DocumentResult): boolean =>
+  document.next === 'askSender' && isMatching(document.integrity) && !lacksOutsideDate(document);
 
 /** A PDF holds its stamp, so it must not share the step of a document whose stamp file may be the wrong one. */
 const failsItsStampFile = (document: DocumentResult): boolean =>
   document.next === 'askSender' && unmatchedStampFiles(document).length > 0;
 
-const lacksOutsideDate = ({ next, reasonCodes }: DocumentResult): boolean =>
-  next === 'askForProof' &&
+const lacksOutsideDate = ({ answer, reasonCodes }: DocumentResult): boolean =>
+  answer === 'notShown' &&
   (reasonCodes.includes('NO_OUTSIDE_DATE') || reasonCodes.includes('OUTSIDE_DATE_REFUSED'));
 
 const awaitsPublication = ({ next, time }: DocumentResult, now: TaiNs): boolean =>

@@ -82,6 +82,13 @@ test('a stamp that lacks only the demanded outside date gets a step that names t
   t.regex(ofForeign?.en ?? '', /^.foreign.: Ask the sender or the TSA for the proof file/);
 });
 
+test('an outside date under other roots than the chosen ones is not blamed on the sender', async (t) => {
+  const reasons = [{ code: 'OUTSIDE_DATE_REFUSED', detail: 'unknown root' }] as const;
+  const record = await recordOf(stamped('a', 1), {}, judgeByDay({ 1: { answer: 'notShown', reasons } }));
+  t.is(record.documents[0]?.next, 'askSender');
+  t.regex(stepsOnPublishedPage(record)[0]?.en ?? '', /^.a.: You have chosen roots/);
+});
+
 test('the Japanese page names a failed file without the English detail', (t) => {
   const url = 'https://taa.example/evidence.index';
   const failure = { url, fault: { cause: 'unreachable', detail: 'nothing for 15 s' } } as const;
