@@ -1,4 +1,4 @@
-/** Opens the ZIP files among the files that a person gave, and reads their names. ../examination/roles.ts decides what each file is. */
+/** Opens the ZIP files among the files that a person gave, and classifies all files by name. ../examination/roles.ts decides what each file is. */
 
 import { recall } from './memory.js';
 import { isEvidenceName, isSkippedName, mayBeStampName, PROOF_EXTENSION } from './names.js';

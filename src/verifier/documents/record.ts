@@ -1,4 +1,4 @@
-/** The record of one check: its results and its circumstances. The table, the CSV file, the report and the page are made from it. */
+/** Defines `CheckRecord`: the results and circumstances of one check of documents. The table, the CSV file, the report and the web page show it. */
 
 import { hexOf } from '#base/bytes.js';
 import type { TaiNs } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * Works out from the results and the roles of a check what is wrong with the files that the reader has: the one thing to add, remove or
- * wait for. It returns facts, and the page has the words.
+ * Derives advice from the results of a check of documents: which file the user should add, remove or wait for. The advice is data, which
+ * ../pages/banner/advice.ts puts into words.
  */
 
 import { max } from '#base/time/arithmetic.js';

@@ -1,6 +1,6 @@
 /**
  * Examines documents, for `taactl check`, the verification page and `Verifier`. These callers supply the files and the trusted TAAs, and
- * show what this returns: a result for each document, and a role for each other file.
+ * show what this returns: a result for each document, and a role, such as evidence, for each other file.
  */
 
 import { hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Recognises what a file holds, without verifying it. A file is evidence only if the whole file is. */
+/** Recognises a file's kind, such as genesis or token, without verifying it. A file that only contains evidence among other data is not evidence. */
 
 import { latin1Of } from '#base/bytes.js';
 import { exceedsBudget } from '#base/cbor/budget.js';

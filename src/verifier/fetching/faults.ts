@@ -1,4 +1,4 @@
-/** What can go wrong with the web server of a published folder. `taactl check`, the page and `Verifier` all name it in these terms. */
+/** Defines the faults and warnings about the web server of a TAA's published folder, for `taactl check`, the verification page and `Verifier`. */
 
 import { HOUR, NS_PER_S, type TaiNs } from '#base/time/types.js';
 import { standsIn, type HeldCopy } from '#evidence/published/versions.js';

@@ -1,4 +1,4 @@
-/** The words for a fault of a web server: what has happened, and whom to tell. */
+/** The messages about a fault of the web server that publishes a TAA's evidence: what has happened, and whom to tell. */
 
 import { bilingual, untranslated, type Bilingual } from '#evidence/messages/text.js';
 import { timeText } from '../documents/output/table.js';

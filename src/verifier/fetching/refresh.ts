@@ -1,4 +1,4 @@
-/** When the page and `Verifier`, which run for long, ask for the index and an evidence file again. */
+/** Decides when long-running verifiers (the verification page and `Verifier`) download a published folder's index file or an evidence file again. */
 
 import { HOUR, type TaiNs } from '#base/time/types.js';
 

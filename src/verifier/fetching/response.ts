@@ -1,4 +1,4 @@
-/** Reads the response of `fetch`, for the page and for `Verifier`. */
+/** Reads the HTTP response to a request for a TAA's published file, up to a size limit, for the verification page and `Verifier`. */
 
 import { concat } from '#base/bytes.js';
 import { codeOf, messageOf } from '#base/thrown.js';

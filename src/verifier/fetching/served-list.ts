@@ -1,4 +1,4 @@
-/** Verifies an hourly list as a web server has given it. */
+/** Verifies a downloaded list file (one hour of a TSA's token lists), and checks that the file is of the requested TSA and hour. */
 
 import { orNull } from '#base/cbor-reader.js';
 import {

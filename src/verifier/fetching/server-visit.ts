@@ -1,6 +1,6 @@
 /**
- * The requests of one check to the web server of a published folder. This is the one place that tells a file that is not published from a
- * server that has failed, for `taactl check`, the page and `Verifier`. Whoever asks verifies the file.
+ * Makes the requests of one check of documents to the web server of a TAA's published folder, for `taactl check`, the verification page and
+ * `Verifier`. Only this code distinguishes an unpublished file from a server failure. The caller verifies each downloaded file.
  */
 
 import { latin1Of } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** A download may take any time, but must not stand still. A server that sends a byte now and then would otherwise hold a check for ever. */
+/** Aborts a download that stalls, but sets no limit on its total time. A server that sends a byte now and then would otherwise block a check for ever. */
 
 const STALL_SECONDS = 15;
 const STALL_BYTES = 16_384;

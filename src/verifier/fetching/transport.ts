@@ -1,4 +1,4 @@
-/** How a reader makes one request for a published file, and repeats it if the server is busy. */
+/** Defines `Transport`, the function that requests one of a TAA's published files, and retries a request while the web server is busy. */
 
 export interface Reply {
   readonly status: number;

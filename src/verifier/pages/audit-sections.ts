@@ -1,4 +1,4 @@
-/** The section of the page that shows one verified audit certificate. */
+/** Builds the section of the verification page that shows one verified audit certificate. */
 
 import { taiNs } from '#base/time/types.js';
 import { leapTableOf } from '#evidence/answer/leap-seconds.js';

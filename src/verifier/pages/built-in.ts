@@ -1,4 +1,4 @@
-/** Reads what is built into a written page. Several commands and several TAAs may write into one folder, and each must tell its own pages. */
+/** Reads what is embedded in a verification page's HTML file, so that commands and TAAs that write into one folder recognise their own pages. */
 
 const mainTagOf = (page: string): string => /<main data-[^>]*>/.exec(page)?.[0] ?? '';
 

@@ -1,4 +1,4 @@
-/** Checks the documents that a visitor gave to the page, with the evidence among them and in the page. */
+/** Checks the documents that a visitor gave to the verification page, against the evidence that was given with them or is built into the page. */
 
 import { nodeVerifier } from '#base/crypto.js';
 import type { TaiNs } from '#base/time/types.js';

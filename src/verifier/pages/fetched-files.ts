@@ -1,6 +1,6 @@
 /**
- * The files that a published page has fetched from its own folder, and what its server has failed to give. Every version of an evidence
- * file is kept while the page is open, and each check gets them all, so the server cannot take a doubt back.
+ * Keeps the evidence that the verification page has downloaded from its own web folder, and notes the failed downloads. Every version of an
+ * evidence file is kept while the page is open, and each check gets all versions, so the server cannot take a doubt back.
  */
 
 import { contentKey } from '#base/caches/remember.js';

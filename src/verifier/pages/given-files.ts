@@ -1,4 +1,4 @@
-/** The files that a visitor gives to the page. They may be thousands of large documents, so only what may be evidence is read here. */
+/** Recognises the files that a visitor gives to the verification page. There may be thousands of large documents, so only possible evidence is read. */
 
 import { latin1Of } from '#base/bytes.js';
 import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';

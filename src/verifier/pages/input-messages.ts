@@ -1,4 +1,4 @@
-/** Messages that explain to a lay reader why the page cannot answer yet. */
+/** Messages that tell a visitor of the verification page which input must be added, removed or corrected before there can be an answer. */
 
 import { bilingual, type Bilingual } from '#evidence/messages/text.js';
 import type { FileKind, InputProblem } from './outcome.js';

@@ -1,6 +1,6 @@
 /**
- * Turns the files and the fields of the page into a question for the examination (../examination), and what it finds into an outcome to
- * show. No flags say what the visitor asks about, so the kinds of the files decide that.
+ * Turns the files and form fields of the verification page into a question for ../examination, and the result into an outcome to show. The
+ * page has no option that says what the visitor asks about, so the kinds of the files decide that.
  */
 
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** The static messages of the status page, and what all pages share. */
+/** The fixed texts of the TAA's public status page, and the label of the fingerprint that all public pages share. */
 
 import { bilingual } from '#evidence/messages/text.js';
 

@@ -1,4 +1,4 @@
-/** Builds the public pages as self-contained HTML files, whose content security policy forbids network access, except to the page's own server. */
+/** Builds the verification page and the status page as self-contained HTML. Their content security policy allows requests to their own server at most. */
 
 import { readFileSync } from 'node:fs';
 import { toBase64 } from '#base/base64.js';

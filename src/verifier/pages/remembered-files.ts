@@ -1,8 +1,9 @@
 /**
- * Gives each of the visitor's files a memory, so that the page examines a document once, however often files or evidence are added.
+ * Caches the results for each file that a visitor gave to the verification page, so that a document is examined once, however often files
+ * or evidence are added.
  *
- * Invariant: no answer rests on a file that has changed since. A browser refuses to read such a file, so one byte of each file is read
- * before each check. If that fails, the findings are dropped, and the check reports the file as unreadable.
+ * Invariant: no answer rests on a file that has changed since it was examined. A browser refuses to read a changed file, so one byte of
+ * each file is read before each check. If that read fails, the cached results are dropped, and the check reports the file as unreadable.
  */
 
 import { remembering } from '#base/caches/remember.js';

@@ -1,6 +1,6 @@
 /**
- * Adds files to those that the visitor has given before. A browser tells the page only a file's name, and two suppliers may both send
- * `invoice.txt`. So contents decide: the same file counts once, and another file of that name becomes `invoice (2).txt`.
+ * Resolves name clashes when a visitor adds files to the verification page. A browser tells the page only a file's name, and two suppliers
+ * may both send `invoice.txt`. So contents decide: the same file counts once, and another file of that name becomes `invoice (2).txt`.
  */
 
 import { hexOf } from '#base/bytes.js';

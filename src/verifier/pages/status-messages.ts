@@ -1,4 +1,4 @@
-/** Turns a verified status into text. It makes claims about the present only while the status is fresh. */
+/** Turns the TAA's verified public status file into text. The text makes claims about the present only until the status goes stale. */
 
 import { taiFromDate } from '#base/time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '#base/time/types.js';

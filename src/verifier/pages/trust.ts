@@ -1,4 +1,4 @@
-/** Decides which TAAs the page trusts: those that are built in, or else those whose fingerprints the visitor has typed. */
+/** Decides which TAAs the verification page trusts: those whose genesis is built in, or else those whose fingerprints the visitor has typed. */
 
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';

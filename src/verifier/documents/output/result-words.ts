@@ -1,4 +1,4 @@
-/** Gives the result of a document (./result.ts) its sentences, and its reason codes for programs. */
+/** Adds sentences for people, and reason codes for programs, to the result of checking one document (../result.ts). */
 
 import type { TaiNs } from '#base/time/types.js';
 import { asClauses, asSentences, explainAnswer } from '#evidence/messages/render.js';

@@ -1,6 +1,6 @@
 /**
- * Searches the parts of a PDF that a scan of its raw bytes cannot see, so that "no stamp" is said only if it is true, and a new stamp hides
- * no old stamp.
+ * Searches for time-stamps in the parts of a PDF that a scan of its raw bytes cannot see, such as compressed object streams. So a check
+ * says "no stamp" only if that is true, and a new stamp hides no old stamp.
  */
 
 import { outcomes } from '../outcomes.js';

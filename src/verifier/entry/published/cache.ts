@@ -1,4 +1,4 @@
-/** The verified published files that a `Verifier` keeps, up to a total size. The file that was used longest ago goes first. */
+/** Caches the files that a `Verifier` has downloaded from a TAA and verified, up to a total size. The least recently used file is evicted first. */
 
 import type { TaiNs } from '#base/time/types.js';
 import type { ServerFault } from '../../fetching/faults.js';

@@ -1,4 +1,4 @@
-/** The words for the advice of an examination: which file is wrong or missing, and whom to ask for what. */
+/** Words the advice (../../examination/advice.ts) for the verification page's banner: which file is wrong or missing, and whom to ask for what. */
 
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual, type Bilingual } from '#evidence/messages/text.js';

@@ -1,4 +1,4 @@
-/** Chooses the banner for everything but documents: a certificate, a token, a moment, a status, or files that give no answer. */
+/** Chooses the verification page's banner for an audit certificate, a token, a moment, the TAA's status file, or files that give no answer. */
 
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual, type Presentation } from '#evidence/messages/text.js';

@@ -1,6 +1,6 @@
 /**
- * The banner of the page for checking: an answer and one next step. Its title and its lead have at most three sentences together, because
- * a visitor who reads nothing else must know what to do. Everything else is a detail, and stands below the banner.
+ * Defines the *banner*, the summary box of the verification page, which shows an answer and one next step. The banner has at most three
+ * sentences, because a visitor who reads nothing else must know what to do. All further details appear below the banner.
  */
 
 import { bilingual, type Bilingual } from '#evidence/messages/text.js';

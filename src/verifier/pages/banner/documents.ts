@@ -1,4 +1,4 @@
-/** Chooses the banner after a check of documents. It is green only if that covers every file that the visitor gave. */
+/** Chooses the verification page's banner after a check of documents. The banner is green only if the good result covers every file that was given. */
 
 import { isCovered } from '#evidence/answer/answer.js';
 import { bilingual, counted, type Bilingual } from '#evidence/messages/text.js';

@@ -1,4 +1,4 @@
-/** What the page says about fetching evidence files and hourly lists: the step in the banner, and the text beside the button. */
+/** The verification page's texts about downloading evidence files and hourly list files: the banner's next step, and the text beside the button. */
 
 import {
   asSentence,

@@ -1,4 +1,4 @@
-// Draws the banner of the page for checking, the button that takes its step, and the details below both.
+// Draws the verification page's banner (its summary box), the button for the next step, and the details below both.
 
 import type { Section } from '#evidence/messages/text.js';
 import { actionWords, type Action, type Banner, type Detail } from '../banner/banner.js';

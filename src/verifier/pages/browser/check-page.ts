@@ -1,4 +1,4 @@
-// The script of the page for checking: documents, certificates and moments, with or without a genesis and evidence in the page.
+// The browser script of the verification page, which checks documents, audit certificates and moments. A genesis and evidence may be built in.
 
 import { fromBase64 } from '#base/base64.js';
 import { taiFromDate } from '#base/time/leap-table.js';

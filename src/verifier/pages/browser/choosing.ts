@@ -1,4 +1,4 @@
-// Takes files and folders from the buttons of the page, and from a drop.
+// Receives the files and folders that a visitor chooses with the verification page's buttons, or by drag and drop.
 
 import { blobSource, type ByteSource, type DocumentFile } from '../../documents/source.js';
 

@@ -1,4 +1,4 @@
-// Fetches published files from the folder of the page. These are the only requests that a page ever makes, and only after a click.
+// Downloads published evidence from the web folder that serves the verification page. The page makes no other request, and these only after a click.
 
 import { downloadError, readResponse } from '../../fetching/response.js';
 import { ServerVisit } from '../../fetching/server-visit.js';

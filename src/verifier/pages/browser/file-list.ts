@@ -1,4 +1,4 @@
-// The list of the visitor's files and folders, in which each can be removed.
+// Draws the list of the files and folders that a visitor gave to the verification page, and lets the visitor remove each one.
 
 import { checkWords, folderWord, moreFiles } from '../check-messages.js';
 import { isInFolder, type PageFile } from '../given-files.js';

@@ -1,4 +1,4 @@
-// Shows the record of a check on the page, and lets the visitor print it or save it as CSV.
+// Shows the report of a check of documents on the verification page, and lets the visitor print the report or save it as CSV.
 
 import { csvOfCheck } from '../../documents/output/csv.js';
 import type { CheckRecord } from '../../documents/record.js';

@@ -1,4 +1,4 @@
-// The script of the status page. It shows only data that it has verified against the signature.
+// The browser script of the TAA's public status page. The script shows the status only after verifying the status file's signature.
 
 import { fromBase64 } from '#base/base64.js';
 import { taiFromDate } from '#base/time/leap-table.js';

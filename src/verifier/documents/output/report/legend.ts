@@ -1,4 +1,4 @@
-/** Explains the words of a check to a reader who knows nothing of a TAA. */
+/** Builds the legend of the report of a check, which explains result words such as Altered to a reader who knows nothing of a TAA. */
 
 import { bilingual, untranslated, type Bilingual, type Line, type Section } from '#evidence/messages/text.js';
 import type { ShownTotals } from '../../rows.js';
