@@ -1,6 +1,7 @@
 /**
- * The lifecycle of a node's components. Each incarnation of them starts from what is on disk. It is replaced by the next one when a
- * snapshot is installed or a damaged log has been repaired; the last one ends with the process.
+ * Starts, replaces and stops a node's components. Each set of components (an *incarnation*) starts from what is on disk. A new set replaces
+ * the old one when a snapshot of the replicated state is installed or a damaged Raft log has been repaired. The last set ends with the
+ * process.
  */
 
 import { decodeKeptSnapshot } from '#audit/kept-snapshot.js';

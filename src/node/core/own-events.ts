@@ -1,6 +1,6 @@
 /**
- * Handles the log's events about this node itself: its start, its audits and the releases of its clock. Events that were in the log at
- * start have been handled by the previous process.
+ * Handles the state machine's events about this node itself: its start, its audits, and the orders that release its clock. Events that were
+ * in the log at start have been handled by the previous process.
  */
 
 import type { StateMachine, StateMachineEvent } from '#state-machine/api.js';

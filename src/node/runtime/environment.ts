@@ -1,4 +1,4 @@
-/** Builds the real `Environment` of a NodeCore from the resources that ./bootstrap.ts opened, the peer network and the remaining files. */
+/** Builds the real `Environment` of a `NodeCore` from the resources that ./bootstrap.ts opened, the peer network, and further files such as the spool. */
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';

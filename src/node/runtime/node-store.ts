@@ -1,4 +1,4 @@
-/** Opens the configured data directory, and extracts what the node's core and clock need to know about it. */
+/** Opens the configured data directory, and reports whether its Raft log is damaged and whether the node has run before. */
 
 import { asError } from '#base/thrown.js';
 import type { SuspectLog, Logger } from '../core/environment.js';

@@ -1,6 +1,7 @@
 /**
- * Drives a bulk transfer: one request at a time, on the bulk lane. If a peer gives no usable answer, the next peer is asked. The rate is
- * limited, so that traffic for clients is not crowded out. A transfer that knows its later requests sends them early (./read-ahead.ts).
+ * Drives a lagging node's download of a snapshot or of old records from its peers: one request at a time, on the bulk lane. If a peer gives
+ * no usable response, the next peer is asked. The rate is limited, so that traffic for clients is not crowded out. A transfer that knows
+ * its later requests sends them early (./read-ahead.ts).
  */
 
 import { clamp, durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '#base/time/types.js';

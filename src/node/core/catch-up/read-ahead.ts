@@ -1,10 +1,10 @@
 /**
- * Keeps several requests of a transfer in flight, so that the peer, the line and this node work at the same time. The transfer still takes
- * one answer after the other (./bulk-request.ts): when it asks for a piece, the request has usually been sent already, and the answer waits
- * here. Nothing that waits here has been checked.
+ * Keeps several requests of a bulk transfer from a peer in flight, so that the peer, the network and this node work at the same time. The
+ * transfer still takes one response after the other (./bulk-request.ts): when it asks for a piece, the request has usually been sent
+ * already, and the response waits here. Nothing that waits here has been checked.
  *
- * The window begins at one request, and grows only while answers come promptly. On a slow line, further requests would only delay the
- * heartbeats that share it.
+ * The number of requests in flight begins at one, and grows only while responses come promptly. On a slow line, further requests would only
+ * delay the heartbeats that share the line.
  */
 
 import { hexOf } from '#base/bytes.js';

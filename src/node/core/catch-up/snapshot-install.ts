@@ -1,4 +1,4 @@
-/** Installs a verified snapshot in the ledger's store. ../lifecycle.ts stops the node's components before, and starts new ones after. */
+/** Installs a peer's verified state snapshot in the ledger's store. ../lifecycle.ts stops the node's components before, and starts new ones after. */
 
 import { filledPrefix, fillStart, missingRecords } from '#audit/fill.js';
 import { encodeKeptSnapshot } from '#audit/kept-snapshot.js';

@@ -1,6 +1,6 @@
 /**
  * The messages with which a lagging node pulls a snapshot of the replicated state in parts, and then the ledger's tiles, bundles and
- * bodies. They use the bulk lane. Each message may be lost or repeated, so an answer repeats the parameters of its request.
+ * bodies. They use the bulk lane. Each message may be lost or repeated, so a response repeats the parameters of its request.
  */
 
 import { logIndex, term as asTerm, type Entry } from '#raft/types.js';

@@ -1,6 +1,6 @@
 /**
  * Serves lagging peers with the latest snapshots of the replicated state, and with the tiles, bundles and bodies of the ledger. A snapshot
- * is kept whenever the state machine records a digest of its state. Each request gets one answer. The server remembers only which snapshot
+ * is kept whenever the state machine records a digest of its state. Each request gets one response. The server remembers only which snapshot
  * each peer is pulling.
  *
  * A node that lacks some old records serves the rest, so that ledgers with different gaps complete each other.

@@ -1,6 +1,6 @@
 /**
  * Clock gossip: sends this node's clock reading to its peers and receives theirs. A leader's jump of cluster time is checked against these
- * readings (./cluster-time.ts), and the followers learn from them whether their leader stamps its entries.
+ * readings (./cluster-time.ts), and the followers learn from them whether their leader writes a current time into its log entries.
  */
 
 import type { ClockReading, DurNs } from '#base/time/types.js';

@@ -1,6 +1,7 @@
 /**
- * Supplies each device's list of time-stamping units to the state machine, which before version 8 held only a hash of that list. The leader
- * takes the lists from its detached bodies, so that hosts which already share a unit become a group without anybody's order.
+ * Supplies each device's list of time-stamping units to the state machine, which before state machine version 8 held only a hash of that
+ * list. The leader takes the lists from its detached bodies, so that hosts which already share a unit become a group without anybody's
+ * order.
  */
 
 import { unitsToEnter } from '#state-machine/units.js';

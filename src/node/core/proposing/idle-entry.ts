@@ -1,7 +1,7 @@
 /**
- * Decides when an idle log needs an entry. There are two reasons: records without a checkpoint boundary after them (bulk appends that
- * stopped) must be covered, and an audit whose deadline has passed gets its outcome from the next entry, even if the node that measured it
- * is gone. A command that makes no record of its own serves both.
+ * Decides when the leader appends an entry to an idle Raft log. There are two reasons. Records that no checkpoint boundary follows, as
+ * after bulk appends have stopped, need a checkpoint. And an audit whose deadline has passed gets its outcome only from the next entry,
+ * even if the node that measured it is gone. A command that makes no record of its own serves both purposes.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

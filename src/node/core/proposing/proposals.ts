@@ -1,7 +1,7 @@
 /**
  * Gets this node's commands committed, whichever node leads. A command is identified by its nonce. Its result is what the state machine
- * reported for that nonce when it applied the entry, and not Raft's answer to the proposal. So a change of leader between the two costs a
- * retry, and never gives a wrong answer.
+ * reported for that nonce when it applied the entry, and not Raft's response to the proposal. So a change of leader between proposal and
+ * apply costs a retry, and never gives a wrong result.
  */
 
 import type { StateMachineEvent } from '#state-machine/api.js';

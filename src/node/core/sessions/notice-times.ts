@@ -1,6 +1,6 @@
 /**
  * Detects whether a notice was written while cluster time was frozen. The records of an outage of the clocks carry the same frozen time, so
- * this file reads only the neighbouring records that have the notice's time. A notice therefore never waits for an index.
+ * this file reads only the neighbouring records that have the notice's time. A notice therefore never waits for the history index.
  *
  *   leaf     40            41               42          43       44          45
  *   record   certificate   clock fails      stopOrder   notice   stopRelease clock is back

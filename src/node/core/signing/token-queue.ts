@@ -1,6 +1,6 @@
 /**
  * The queue of signing requests for one PKCS#11 token. A small HSM makes one signature at a time and needs about 150 ms for each, so the
- * order is decided here and not in the token's own queue. Every job ends exactly once, by its deadline at the latest; an answer after that
+ * order is decided here and not in the token's own queue. Every job ends exactly once, by its deadline at the latest; a later response
  * is dropped.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Queries on this node's history. A worker thread (./history-worker.ts) indexes each bundle of the log once it is full. Newer leaves are
- * sent along with each query, so that answers are always up to date.
+ * Answers searches of the audit log from this node's *history index*. A worker thread (./history-worker.ts) indexes each bundle of records
+ * once it is full. Newer records are sent along with each query, so that results are always up to date.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Builds the answer to AdminService.GetStatus: the status of this node and of the other members. */
+/** Builds the response to AdminService.GetStatus: the status of this node and of the other members. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { NodeCore } from '../../core/node.js';

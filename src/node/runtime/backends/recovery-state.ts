@@ -1,4 +1,4 @@
-/** Builds the answer to AdminService.GetRecoveryState. */
+/** Builds the response to AdminService.GetRecoveryState. */
 
 import { knownMembers } from '../../core/membership/reconciler.js';
 import type { StateMachine } from '#state-machine/api.js';

@@ -1,6 +1,6 @@
 /**
- * Decides what `taad restore --head-only` takes from a backup. The next audit needs the state and no old record, so the result is the
- * ledger of a node that has installed a snapshot, and the ordinary catch-up fills its gap from a member that restores everything.
+ * Decides which records `taad restore --head-only` takes from a backup. The next audit needs the replicated state and no old record, so
+ * only the newest records are restored. The ordinary catch-up later fetches the older records from a member that restores everything.
  *
  * Invariant: the operator has declared that every record that is left out also exists in a second copy. All newer records are verified
  * here, because one damaged file would lose them for good.

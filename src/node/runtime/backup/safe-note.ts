@@ -1,7 +1,7 @@
 /**
- * The note in which `taad fill-safe` says what it wrote to the removable medium for the site's safe, and read back. That command needs no
- * log and records nothing, so the next backup reports the copy. The note lies beside the configuration, because the data directory may not
- * exist yet.
+ * Reads and writes the file in which `taad fill-safe` notes what it wrote to, and read back from, the removable medium that is kept in the
+ * site's safe. That command needs no log and records nothing, so the next backup reports the copy. The file lies beside the configuration,
+ * because the data directory may not exist yet.
  */
 
 import { readFileSync, statSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The sizes of the documents on the disk of this node. */
+/** Reads and caches the sizes of the register's documents on this node's disk. */
 
 import { hexOf } from '#base/bytes.js';
 import type { DocumentStore } from '../../core/environment.js';

@@ -1,4 +1,4 @@
-/** Logs changes of leader, and when this node has had no majority for longer than an election takes. */
+/** Logs each change of the Raft leader, and logs when this node has been without a majority of voters for longer than an election takes. */
 
 import type { Logger } from '../../core/environment.js';
 import type { RaftStatus } from '#raft/driver-api.js';

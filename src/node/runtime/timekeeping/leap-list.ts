@@ -1,6 +1,7 @@
 /**
- * Gives the clock the approved leap-seconds.list and the operators' entries, both from the log. The clock starts before the log can be
- * read, so the node keeps a copy of the list in its data directory. The configured file serves only until there is such a copy.
+ * Gives the clock the approved leap-seconds.list and the operators' decisions about leap seconds, both from the log. The clock starts
+ * before the log can be read, so the node keeps a copy of the list in its data directory. The configured file serves only until there is
+ * such a copy.
  */
 
 import { join } from 'node:path';

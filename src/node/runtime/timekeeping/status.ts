@@ -1,4 +1,4 @@
-/** Builds the answer to AdminService.GetClock: the node's clock, its sources, the peers' clocks and leap seconds. */
+/** Builds the response to AdminService.GetClock: the node's clock, its sources, the peers' clocks and leap seconds. */
 
 import type { ApprovedLeap } from '#state-machine/model.js';
 import type {

@@ -1,4 +1,4 @@
-/** Keeps the credentials of one entry of `tsaAccess` up to date while the node runs. */
+/** Reloads the credentials for one TSA (an item of the configuration's `tsaAccess`) when their files change while the node runs. */
 
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { PosixSeconds } from '#base/calendar.js';

@@ -1,6 +1,6 @@
 /**
- * The history index of a running node. It follows the log: full segments are files, and the newest one is built in memory. If a file is
- * missing or damaged, its leaves are requested again.
+ * Maintains the *history index*, with which a running node searches the audit log. The index of each full segment of the log is a file, and
+ * that of the newest segment is built in memory. If a file is missing or damaged, the segment's records are requested again.
  */
 
 import type { SegmentOutline, StoredSegment } from '#reporting/history/stored-segment.js';

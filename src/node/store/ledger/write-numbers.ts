@@ -1,8 +1,8 @@
 /**
- * Detects lost writes in the ledger's index. Both engines can open with a range of writes missing in the middle: after a flipped bit in a
- * write-ahead file, or a power cut that lost the end of the older of two. The tree's contents follow from its size, but nothing says how
- * many bodies and checkpoints the index must hold. So every index write is numbered, and more numbers are kept than the write-ahead files
- * can hold: a missing number is a missing write.
+ * Detects lost writes in the ledger's `index` database (./values.ts). Both storage engines can open with a range of writes missing in the
+ * middle: after a flipped bit in a write-ahead file, or a power cut that lost the end of the older of two such files. The Merkle tree's
+ * contents follow from its size, but nothing says how many bodies and checkpoints `index` must hold. So every write to `index` is numbered,
+ * and more numbers are kept than the write-ahead files can hold: a missing number is a missing write.
  */
 
 import { LedgerDamagedError } from '../errors.js';
