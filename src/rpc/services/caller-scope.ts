@@ -1,6 +1,6 @@
 /**
- * The caller's scope: the subscriber that it belongs to, and that subscriber's devices. Every answer to a subscriber's staff or devices is
- * limited by it.
+ * Defines a caller's *scope*: the caller's subscriber, and that subscriber's devices. Responses to a subscriber's staff or devices hold
+ * only data within that scope.
  */
 
 import { personNamed } from '#evidence/members/people.js';

@@ -1,4 +1,4 @@
-/** Encodes a list of devices in slices. With thousands of devices, doing it at once would hold up the heartbeats of consensus. */
+/** Encodes a list of devices in slices. With thousands of devices, encoding the whole list at once would delay Raft's heartbeats. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { serviceDefinition } from '#platform/wire/descriptor.js';

@@ -1,4 +1,4 @@
-/** The searches of the log by its index, shared by LogService and SubscriberService. */
+/** The gRPC handlers that search the audit log through the node's history index, shared by LogService and SubscriberService. */
 
 import type { MethodDefinition } from '@grpc/proto-loader';
 import type { FindEntriesRequest__Output } from '#platform/wire/gen/taa/v1/FindEntriesRequest.js';

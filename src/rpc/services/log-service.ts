@@ -1,4 +1,4 @@
-/** taa.v1.LogService: reading the audit log. The reader verifies all of it, and need not trust this node. */
+/** Serves taa.v1.LogService, which reads the audit log. The caller verifies everything that it reads, and need not trust this node. */
 
 import { once } from 'node:events';
 import type { ServerWritableStream } from '@grpc/grpc-js';

@@ -1,6 +1,7 @@
 /**
  * Serves a subscriber's evidence while this node builds its history index. The TAA's staff then read the log themselves, but a subscriber
- * must not see the records of others. So the node reads short ranges for the subscriber, and gives the answer that the index would give.
+ * must not see the records of others. So the node reads short ranges for the subscriber, and returns the result that the history index
+ * would give.
  */
 
 import { indexProgressIn, SCAN_LEAVES } from '#platform/wire/missing-history.js';

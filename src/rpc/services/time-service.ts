@@ -1,6 +1,6 @@
 /**
- * taa.v1.TimeService. The clock is read first when a query arrives, and last before the answer is sent. Delays in between
- * make the client's interval wider, but never wrong.
+ * Serves taa.v1.TimeService. The node's clock is read as soon as a time query arrives, and again just before the response is sent. Delays
+ * in between make the client's interval for the time wider, but never wrong.
  */
 
 import type { ServerDuplexStream } from '@grpc/grpc-js';
