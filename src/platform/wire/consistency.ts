@@ -4,7 +4,7 @@
  * node and then miss it in the list of another node.
  *
  * This file also defines the gRPC metadata in which a caller asks for a consistency, and in which a node says
- * how current its answer is. Nodes and clients share both (docs/reference/access.md, "Current reads").
+ * how current its response is. Nodes and clients share both (docs/reference/access.md, "Current reads").
  */
 
 import { Metadata } from '@grpc/grpc-js';

@@ -1,5 +1,5 @@
 /**
- * Declares each gRPC method of proto/ in one row: who may call it on which listener, how current its answer must be, whether the TAA's
+ * Declares each gRPC method of proto/ in one row: who may call it on which listener, how current its response must be, whether the TAA's
  * staff are recorded when they call it, and whether subscribers may call it. A node registers and authorises its calls by these rows, and
  * docs/reference/access.md is generated from them. Clients read the rows too, so a row holds only data.
  *

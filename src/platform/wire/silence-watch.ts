@@ -1,6 +1,6 @@
 /**
  * Closes a connection on which no byte arrives. grpc-js cannot do that: it has no timeout for TCP, TLS or the HTTP/2 settings, and after
- * a graceful close it waits for the other side's FIN for ever. Its keepalive counts only the answer to a ping, which on a slow line waits
+ * a graceful close it waits for the other side's FIN for ever. Its keepalive counts only the response to a ping, which on a slow line waits
  * behind a whole window of data.
  *
  * Time is counted in checks and not in seconds: a pause of this process must not look like a fault of the network.

@@ -2,7 +2,7 @@
  * Makes one gRPC call for `taactl` or the SDK, and gives it up when it makes no progress.
  *
  * gRPC's own deadline limits the whole call, so it is either too short for 3 MiB on a slow line, or too long for leaving a silent node. The
- * deadline here is paused while the connection transfers data. The bytes of other calls count too, because an answer may wait behind
+ * deadline here is paused while the connection transfers data. The bytes of other calls count too, because a response may wait behind
  * theirs.
  */
 

@@ -1,6 +1,6 @@
 /**
  * The messages between a program and its signer process (./signer-process.ts): one line of JSON each, bytes in base64. Requests go to
- * the standard input of the process. Answers come in the same order on descriptor 3, because vendors' libraries print to standard output.
+ * the standard input of the process. Responses come in the same order on descriptor 3, because vendors' libraries print to standard output.
  */
 
 import type { webcrypto } from 'node:crypto';
