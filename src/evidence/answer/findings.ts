@@ -1,4 +1,4 @@
-/** Evaluates doubts files for a certificate or a moment, and checks that they are recent enough. */
+/** Evaluates doubts files for a certificate or a moment, and checks that those files are recent enough. */
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import { DAY, type TaiNs } from '#base/time/types.js';

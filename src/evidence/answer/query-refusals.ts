@@ -1,4 +1,4 @@
-/** The refusals of a question that no evidence could answer, such as one about an unreadable token. Their public type has texts in English and Japanese. */
+/** The errors for a question that no evidence could answer, such as one about an unreadable token. Each has a text in English and Japanese. */
 
 import { tokenFaults, type TokenFault } from '../token/faults.js';
 

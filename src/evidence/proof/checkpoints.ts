@@ -1,4 +1,4 @@
-/** Finds the checkpoints in files of evidence. Only `isSignedCheckpoint` verifies anything. */
+/** Extracts the checkpoints from files of evidence, without verifying them. `isSignedCheckpoint` verifies a checkpoint's signatures. */
 
 import { orNull } from '#base/cbor-reader.js';
 import { decodeEvidenceFile } from '../coverage/file.js';

@@ -1,4 +1,4 @@
-/** Derives those fields of the library's public results that only repeat a reason of the answer. The rules themselves produce only the reasons. */
+/** Derives the fields of `taa/verify` results that only repeat a reason code, such as `needsFinalEvidence`. The rules produce only the reason codes. */
 
 import type { TaiNs } from '#base/time/types.js';
 import type { Contradiction } from '../doubts/histories.js';

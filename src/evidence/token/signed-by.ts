@@ -1,4 +1,4 @@
-/** Verifies the signature of a token once, although the row and the validator of a check both ask about that signature. */
+/** Caches the verification of a token's signature, which a check needs twice: for the stamp's result, and to validate the TSA's X.509 certificate. */
 
 import { equalBytes } from '#base/bytes.js';
 import {
