@@ -1,6 +1,6 @@
 /**
  * The worker thread of a node's clock, which ./service.ts starts. The thread owns the sockets and timers: it
- * passes each answer and tick to the clock's logic (./core/discipline.ts), and carries out the effects that
+ * passes each response and timer tick to the clock's logic (./core/discipline.ts), and carries out the effects that
  * come back. Nothing else runs on its event loop, so a busy main thread does not delay the time stamps of
  * packets.
  *

@@ -1,4 +1,4 @@
-/** Turns a clock reading, which is in TAI, into what an NTP response can say: UTC, a bound and a leap indicator. */
+/** Turns a clock reading, which is in TAI, into the fields of an NTP response: UTC, an error bound and a leap indicator. */
 
 import { DAY, NS_PER_S, type LeapState, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { nextPossibleLeap } from '#base/time/utc-label.js';
