@@ -1,4 +1,4 @@
-/** The help of the commands in ./site.ts. */
+/** The help texts of `taad request`, `up`, `fill-safe` and `unpack-safe`, the commands that install a node at a site (./site.ts). */
 
 import { simpleCommand, type CommandDescription } from '../shared/help/description.js';
 

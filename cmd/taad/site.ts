@@ -1,4 +1,4 @@
-/** `taad request`, `up`, `fill-safe` and `unpack-safe`: their options, and what they print. */
+/** Runs the commands that install a node (`taad request`, `up`), and that write and use its offline recovery copy (`fill-safe`, `unpack-safe`). */
 
 import { safeText } from '#base/safe-text.js';
 import type { Machine } from '#operations/installer/machine.js';

@@ -1,4 +1,4 @@
-/** East Asian wide characters count as two columns (Unicode TR #11, W and F), so that Japanese names keep a table straight. */
+/** Measures a text's width in a terminal. East Asian wide characters count as two columns (Unicode TR #11, W and F), so Japanese names keep a table aligned. */
 
 import { eastAsianWidth } from 'get-east-asian-width';
 

@@ -1,4 +1,4 @@
-/** The exit code of the answers about documents, a token or a certificate, for `taactl check` and `taactl cert`. */
+/** Maps the verifier's overall answer about documents, a token or a certificate to the exit code of `taactl check` and `taactl cert`. */
 
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import type { overallResult } from '#verifier/documents/rows.js';

@@ -1,4 +1,4 @@
-/** Text for subscribers that is given on the command line, often as `"$(cat FILE)"`. */
+/** Converts a text for subscribers, given as an argument such as `"$(cat FILE)"`, to bytes. Refuses a text that was not in UTF-8. */
 
 import { bytesOf } from '#base/bytes.js';
 import { usageError } from '#operations/cluster-client/errors.js';

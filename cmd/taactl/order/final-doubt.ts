@@ -1,4 +1,4 @@
-/** Shows what a doubt does to a closed cluster before the order is signed. A person at a terminal is asked, and a script goes on. */
+/** Warns, before an order is signed, that a doubt in a closed cluster is permanent. A person at a terminal must confirm, and a script continues. */
 
 import { fetchClosing } from '#operations/cluster-client/closing.js';
 import type { Connection } from '#operations/cluster-client/connection.js';

@@ -1,4 +1,4 @@
-/** The output for an order that still needs signatures. */
+/** Formats the output, and sets the exit code, for an order that still needs signatures. */
 
 import type { CommittedOrder } from '#operations/operator/submit-order.js';
 import type { Json } from '../../shared/output/output.js';

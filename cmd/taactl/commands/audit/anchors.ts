@@ -1,4 +1,4 @@
-/** The option `--tsa-roots`, and what `taactl audit verify` prints about outside time-stamps. */
+/** Declares the option `--tsa-roots`, and formats the lines of `taactl audit verify` about anchors (outside time-stamps on checkpoints). */
 
 import type { AnchorReport, Coverage } from '#operations/auditor/anchors.js';
 import type { AuditReport } from '#operations/auditor/audit-report.js';

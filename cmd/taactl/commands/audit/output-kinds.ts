@@ -1,4 +1,4 @@
-/** Recognises the files that `--raw` and `--body` wrote in an earlier run. */
+/** Recognises the files that `taactl audit get --raw` and `--body` wrote in an earlier run, so that no other file is overwritten. */
 
 import { equalBytes } from '#base/bytes.js';
 import { decode } from '#base/cbor.js';

@@ -1,4 +1,4 @@
-/** Explains the reason that a record or a past audit names, for `taactl audit show` and `taactl client history`. */
+/** Explains a reason code, such as CLIENT_STOPPED, in a record or a past audit, for `taactl audit get` and `taactl client history`. */
 
 import { reasonInfo, type ErrorReason } from '#platform/wire/reasons.js';
 

@@ -1,4 +1,4 @@
-/** `taactl audit verify`: verifies the whole log of the running nodes or of a copied data directory, and prints the findings. */
+/** `taactl audit verify`: verifies the whole log of the running nodes or of a copied data directory, and prints any faults. */
 
 import { resolve } from 'node:path';
 import {

@@ -1,4 +1,4 @@
-/** `taactl ca enrol`: answers a folder of requests of nodes and people. */
+/** `taactl ca enrol`: issues a certificate and an enrolment file for each request of a node or a person in a folder. */
 
 import { join } from 'node:path';
 import { shellQuote } from '#base/safe-text.js';

@@ -1,4 +1,4 @@
-/** What the commands of `taactl ca` share: passphrases, and the checks of a new genesis. */
+/** Helpers that the commands of `taactl ca` share: they read the passphrases of keys, and check a new genesis. */
 
 import { join } from 'node:path';
 import type { CborObject } from '#base/cbor.js';

@@ -1,4 +1,4 @@
-/** `taactl ceremony …`: keys are generated, imported or destroyed before several people, who sign the minutes. */
+/** `taactl ceremony …`: holds key ceremonies, in which keys are generated, imported or destroyed in front of several people, who sign the minutes. */
 
 import type { Argv } from 'yargs';
 import { hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** The log that `taactl cert get` reads: that of a running cluster, or a copy. The code that reads a log is loaded only when it is needed. */
+/** Opens the audit log for `taactl cert get`: a running cluster's log, or a copy. The code that reads a log is loaded only when it is needed. */
 
 import type { Language } from '#base/language.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';

@@ -1,4 +1,4 @@
-/** The logs that `taactl check` reads: that of a running cluster, and those in archives, backups and copied data directories. */
+/** Opens the audit logs for `taactl check`: a running cluster's log, and the logs in archives, backups and copied data directories. */
 
 import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
 import { clusterSource, directorySource } from '#operations/auditor/evidence/source.js';

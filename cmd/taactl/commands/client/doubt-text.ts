@@ -1,4 +1,4 @@
-/** A doubt in one line, for `taactl client list`, `show` and `history`. */
+/** Describes a doubt in one line, for `taactl client list`, `show` and `history`. */
 
 import { isOpenEnded, type Doubt } from '#evidence/doubts/doubt.js';
 import { utc } from '#operations/operator/time-text.js';

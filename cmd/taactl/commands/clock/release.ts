@@ -1,4 +1,4 @@
-/** `taactl clock release`: an administrator clears a fault state of a node's clock. Recorded before the node carries it out. */
+/** `taactl clock release`: an administrator clears a fault state of a node's clock. The order is recorded before the node carries it out. */
 
 import type { ClockRelease } from '#state-machine/model.js';
 import { askAll } from '#operations/cluster-client/clocks.js';

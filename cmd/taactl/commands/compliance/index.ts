@@ -1,4 +1,4 @@
-/** `taactl compliance …`: shows the criteria with their evidence for each site, and exports a folder for an examiner. */
+/** `taactl compliance …`: shows the accreditation criteria with their evidence for each site, and exports a folder for an accreditation examiner. */
 
 import { readdirSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';

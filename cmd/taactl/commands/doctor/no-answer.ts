@@ -1,4 +1,4 @@
-/** What `taactl doctor` and `taactl status` say when no node answers, so that there is nothing to diagnose. */
+/** Prints advice in Japanese when `taactl doctor` or `taactl status` reaches no node. The error that follows the advice is in English. */
 
 import type { Language } from '#base/language.js';
 import { RpcError } from '#platform/wire/rpc-error.js';

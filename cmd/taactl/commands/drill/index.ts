@@ -1,4 +1,4 @@
-/** `taactl drill …`: each drill performs the real procedure, and files its protocol in the register. */
+/** `taactl drill …`: each drill performs the real procedure, such as a restore or a stop, and files its transcript in the register. */
 
 import { parseDuration } from '../../cli/durations.js';
 import { command, group } from '../../cli/options.js';

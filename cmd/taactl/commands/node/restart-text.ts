@@ -1,4 +1,4 @@
-/** The line "safe to restart" of `taactl node list`, from the leader's status. */
+/** Words the line "safe to restart" of `taactl node list` from the leader's status: which sites must not be restarted now, and why. */
 
 import type { Status } from '#operations/cluster-client/messages.js';
 

@@ -1,4 +1,4 @@
-/** `taactl person request` and `taactl person enrol`: what a person does on their own machine. Neither connects to the cluster. */
+/** `taactl person request` and `enrol`: the steps of enrolment that a person runs on their own machine. Neither command connects to the cluster. */
 
 import { homedir } from 'node:os';
 import { join } from 'node:path';

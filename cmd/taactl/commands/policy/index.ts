@@ -1,4 +1,4 @@
-/** `taactl policy …`: the policy of the cluster. */
+/** `taactl policy …`: shows and changes the cluster's policy. */
 
 import { jsonOf } from '../../cli/answers.js';
 import { auditFields } from '../client/list.js';

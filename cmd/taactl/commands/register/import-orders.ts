@@ -1,4 +1,4 @@
-/** Gives the orders of `taactl register import`, and prints them as one document. */
+/** Submits the orders of `taactl register import`, and prints their results together as one output. */
 
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { checkOrder, refusalOf } from '#operations/operator/orders/acceptance.js';

@@ -1,4 +1,4 @@
-/** `taactl service close` and `taactl service export-final`: the last steps of a TAA. */
+/** `taactl service close` and `taactl service export-final`: close a cluster for good, and write its final evidence for the subscribers. */
 
 import { existsSync } from 'node:fs';
 import { safeText } from '#base/safe-text.js';
