@@ -1,6 +1,6 @@
 /**
  * The main thread of `taa-agent` (docs/guides/tsa/agent.md), the program that runs the SDK beside any TSA. This thread answers the nodes'
- * requests for clock readings, and serves no clients, because that would delay the answers. The thread publishes the SDK's state to the two
+ * requests for clock readings, and serves no clients, because that would delay the readings. The thread publishes the SDK's state to the two
  * other threads twice a second, and at once when that state changes.
  *
  *   main thread ── snapshot in shared memory ──┬─► ./gate-worker.ts      the reverse proxy, and the probes of the TSA

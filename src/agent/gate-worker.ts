@@ -1,5 +1,5 @@
 /**
- * The agent's worker thread for the gate and the probes. Load on this thread delays neither the answers to audits nor the other means of
+ * The agent's worker thread for the gate and the probes. Load on this thread delays neither the clock readings for audits nor the other means of
  * stopping the TSA.
  */
 

@@ -1,4 +1,4 @@
-/** Which HTTP headers pass the gate, and which it adds. Headers are names and values in turn, as Node's `rawHeaders` has them. */
+/** Selects the HTTP headers that the gate forwards, and adds the gate's own. A list of headers alternates names and values, like Node's `rawHeaders`. */
 
 import type { IncomingMessage } from 'node:http';
 import type { Sender } from './proxies.js';

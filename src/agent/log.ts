@@ -1,4 +1,4 @@
-/** The agent's log events, and its errors. */
+/** Defines the agent's log events and its error class, and limits how often a repeated event is logged. */
 
 export interface AgentEvent {
   readonly severity: 'info' | 'warning' | 'alarm';

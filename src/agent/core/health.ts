@@ -1,5 +1,5 @@
 /**
- * Decides whether a load balancer should send clients to this host, which is the answer of `/healthz`.
+ * Decides whether a load balancer should send clients to this host, which `/healthz` reports.
  *
  * The host is unhealthy while its gate would turn down every request, and healthy again when the gate would accept requests. Neither change
  * needs a client's request, because a balancer sends no clients to an unhealthy host. What happens to a single request never changes the
