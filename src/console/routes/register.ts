@@ -1,4 +1,4 @@
-/** The console's page for the register and compliance. It shows and signs the same as `taactl approval`, `register` and `compliance`. */
+/** The server side of the Register and compliance page, which offers the same data and orders as `taactl approval`, `register` and `compliance`. */
 
 import { fetchFrozenTimes, NO_FROZEN_TIMES } from '#operations/operator/frozen-times.js';
 import { hexOf } from '#base/bytes.js';

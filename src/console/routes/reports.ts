@@ -1,4 +1,4 @@
-/** The console's page of monthly reports and notices. Its files are those of `taactl report get`. */
+/** The server side of the Reports and notices page. A monthly report is downloaded as the same file that `taactl report get` writes. */
 
 import { fetchFrozenTimes } from '#operations/operator/frozen-times.js';
 import { checkpointIn, fetchProvenLeaf } from '#operations/auditor/evidence/leaf-proof.js';

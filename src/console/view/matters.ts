@@ -1,4 +1,4 @@
-/** Restrictions, compromises, doubts and incidents, as the overview, a TSA's page and the register list them. */
+/** Renders a *matter* (a restriction such as a stop, a key compromise, a doubt or an incident) for the Overview, TSA and Register pages. */
 
 import type { AlertState } from '../../operations/cluster-client/device-troubles.js';
 import { recordedTime } from './format.js';

@@ -1,6 +1,6 @@
 /**
- * Sentences for the records whose type covers several cases. The description of the type lists them all, as in "began or ended", while one
- * field of the record says which case it is.
+ * Holds the Log page's sentences for record types that cover several cases, such as a key that was added, suspended or restored. One field of the
+ * record selects the sentence, whereas the general description of the type lists all cases.
  */
 
 import type { Bilingual } from '../language.js';

@@ -1,4 +1,4 @@
-/** The card of waiting orders: what each would change, and the votes that the user can cast. */
+/** Renders the panel of orders that wait for approval: the changes that each order would make, and the votes that the user can cast. */
 
 import { time } from '../format.js';
 import { h, untrustedText, type Child } from '../html.js';

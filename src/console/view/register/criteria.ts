@@ -1,4 +1,4 @@
-/** The cards that show the open compliance tasks, and each criterion with its evidence. */
+/** Renders the panels that show the open compliance tasks, and each accreditation criterion with its evidence. */
 
 import { h, untrustedText, type Child } from '../html.js';
 import type { Language } from '../language.js';

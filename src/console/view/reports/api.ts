@@ -1,4 +1,4 @@
-/** The API of the Reports and notices page. Subscribers get only their own. */
+/** The API of the Reports and notices page. A subscriber gets only its own monthly reports and notices. */
 
 import { fileRoute, route, type EmptyQuery } from '../api.js';
 
