@@ -1,4 +1,4 @@
-/** The thread of the laboratory reference: binds, reports the port, and answers requests until it is terminated. */
+/** The worker thread of the laboratory's reference clock: binds a UDP port, reports the port, and serves NTP until the thread is terminated. */
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { refidFromText } from '#clock/core/packets/ntp-packet.js';

@@ -1,4 +1,4 @@
-/** A one-page invoice with a document time-stamp (ISO 32000-2 §12.8.5). It is not compressed, so a visitor can change its amount in an editor. */
+/** Generates a one-page PDF invoice with a document time-stamp (ISO 32000-2 §12.8.5). It is uncompressed, so a visitor can edit the amount. */
 
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
