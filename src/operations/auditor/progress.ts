@@ -1,4 +1,4 @@
-/** Progress of a verification, which takes hours for a log of ten years. */
+/** Reports the progress and the remaining time of the verification of an audit log, which takes hours for a log of ten years. */
 
 /** Called for every leaf, with the number of leaves up to it and the size of the log. */
 export type ProgressCallback = (leaves: number, total: number) => void;

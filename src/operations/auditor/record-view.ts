@@ -1,5 +1,5 @@
 /**
- * A record as JSON, for people and scripts. Every integer becomes a decimal string, whatever its size, so that the type of a field never
+ * Converts a log record to JSON, for people and scripts. Every integer becomes a decimal string, whatever its size, so that the type of a field never
  * changes. Bytes become lower-case hex.
  */
 

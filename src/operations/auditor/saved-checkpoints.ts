@@ -1,4 +1,4 @@
-/** Reads the checkpoints that an auditor saved earlier, and those in the evidence that TSAs and holders have kept. */
+/** Reads the checkpoints that an auditor saved earlier, and the checkpoints in evidence files that TSAs and holders of documents have kept. */
 
 import { statSync } from 'node:fs';
 import { withoutArmour } from '#base/pem.js';

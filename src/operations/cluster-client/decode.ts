@@ -1,5 +1,5 @@
 /**
- * Turns each answer of a node into the types that the rest of the program uses. gRPC's loader gives 64-bit integers and enum values as
+ * Turns each gRPC response of a node into the types that the rest of the program uses. gRPC's loader gives 64-bit integers and enum values as
  * strings, and bytes as Buffers. The same rules decode every message, so a new call or field in proto/ needs no line here:
  *
  * - A 64-bit integer becomes a `bigint`. It is a `TaiNs` if its name ends in `TaiNs`, and a `DurNs` if it ends in `Ns`.

@@ -1,4 +1,4 @@
-/** A device as the console and `taactl client list` show it. The browser's code uses this type, so it stands apart from the calls. */
+/** The type of a device as the console and `taactl client list` show it. The browser's code uses this type, so this file makes no gRPC calls. */
 
 import type { DeviceCondition, EvidenceGap } from '#state-machine/audits/conditions.js';
 

@@ -1,4 +1,4 @@
-/** Derives a device's current state from a node's ListClients answer. */
+/** Derives a device's current state from a node's response to the gRPC call ListClients. */
 
 import { asEvidenceGap, type DeviceCondition } from '#state-machine/audits/conditions.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';

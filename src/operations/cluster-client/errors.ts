@@ -1,4 +1,4 @@
-/** Failures that a person can act on, each with the exit code of the command that meets it. */
+/** Defines the exit codes of the commands, and `CliError`: a failure that a person can act on, with its exit code. */
 
 import type { RpcError } from '#platform/wire/rpc-error.js';
 

@@ -1,5 +1,5 @@
 /**
- * Takes one call of a `Connection` from node to node until one node settles it. This file decides three things: which node is tried next
+ * Sends one call of a `Connection` to one node after another, until a reply is final. This file decides three things: which node is tried next
  * (`attempts`), which reply ends the call (`isFinal`), and which error the caller sees if no node could serve (`errorToReport`).
  */
 

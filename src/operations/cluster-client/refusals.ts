@@ -1,4 +1,4 @@
-/** Lets a caller go on without an answer that the nodes refuse, as in `log.body(hash).catch(nullIfNotFound)`. Other errors are thrown again. */
+/** Turns an expected refusal by the nodes into null, as in `log.body(hash).catch(nullIfNotFound)`. Other errors are thrown again. */
 
 import { RpcError } from '#platform/wire/rpc-error.js';
 

@@ -1,4 +1,4 @@
-/** The connections of `taactl check` to the web server of a published folder. */
+/** Downloads files for `taactl check` from the web server on which a TAA publishes its evidence folder. */
 
 import { LISTS_AT_ONCE, maxBytesOfPublished } from '#evidence/published/names.js';
 import { KeptConnections, type HttpResponse } from '#platform/wire/http/http-client.js';

@@ -1,4 +1,4 @@
-/** The real `Machine`, for a command that was started with sudo. */
+/** Implements the installer's `Machine` interface (./machine.ts) on the real host, for a command that was started with sudo. */
 
 import { execFile } from 'node:child_process';
 import { existsSync, lchownSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The ages of the nodes' backups, as people read them. */
+/** Formats the ages of the nodes' backups in English or Japanese, such as "5 h". */
 
 import type { Language } from '#base/language.js';
 import type { StatusAnswer } from '../cluster-client/answers.js';

@@ -1,4 +1,4 @@
-/** How `taactl` prints the closing of a cluster. */
+/** Formats the closing of a cluster for `taactl`, as JSON and as text. */
 
 import { hexOf } from '#base/bytes.js';
 import { closingSentences } from '#evidence/messages/details/closing.js';

@@ -1,4 +1,4 @@
-/** The consequences of an order about members, before it is signed: which members it needs, and which failures the cluster tolerates after it. */
+/** Predicts the effects of a membership order before it is signed: which members must be running, and which failures the cluster then tolerates. */
 
 import { nodeVerifier } from '#base/crypto.js';
 import { verifyGenesis } from '#evidence/genesis.js';

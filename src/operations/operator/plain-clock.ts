@@ -1,4 +1,4 @@
-/** A plain clock is a client that is no TSA, such as a server that must prove its clock: a device with no lease and no unit. */
+/** Recognises a plain clock: a device with no lease and no unit, such as a server that is no TSA but must prove its clock. */
 
 import type { Client } from '../cluster-client/messages.js';
 

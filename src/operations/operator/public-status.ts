@@ -1,4 +1,4 @@
-/** Reduces the nodes' answers to the public status: sites and their states, and nothing about a TSA or a subscriber. */
+/** Reduces the nodes' status replies to the public status of the service: sites and their states, and nothing about a TSA or a subscriber. */
 
 import type { PublicStatus, ServiceState, SiteState } from '#verifier/pages/status.js';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';

@@ -1,4 +1,4 @@
-/** A node's frequency standard in words, for `taactl clock` and `taactl doctor`. */
+/** Describes the state of a node's frequency standard in words, for `taactl clock` and `taactl doctor`. */
 
 import { formatRoughly } from '#base/time/duration-text.js';
 import type { Clock } from '../cluster-client/messages.js';

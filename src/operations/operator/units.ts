@@ -1,4 +1,4 @@
-/** The certificates of the time-stamping units of a device. */
+/** Reads, fetches and describes the certificates of a device's time-stamping units, and prepares the orders that change the units. */
 
 import { posixLabel } from '#base/calendar.js';
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Writes the files that let a reader find the evidence in a published folder: the genesis, the index, and the page for all TSAs. */
+/** Writes the files that let a reader find the evidence in a published folder: the genesis, the index file, and the page for all TSAs. */
 
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';

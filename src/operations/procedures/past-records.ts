@@ -1,4 +1,4 @@
-/** Reads selected records of the log, for the procedures that apply today's rules to earlier findings. */
+/** Reads selected records of the log, for the procedures that apply today's rules to clock faults recorded under earlier state machine versions. */
 
 import { decode, encode, type CborMap, type CborObject } from '#base/cbor.js';
 import { recordOf } from '#evidence/log/audit-records.js';

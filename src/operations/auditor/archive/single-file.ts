@@ -1,4 +1,4 @@
-/** The evidence record of a single file, such as a bracket, and of its time-stamp token. */
+/** Verifies and renews the evidence record that protects a single file, such as a bracket, together with the file's time-stamp token. */
 
 import { existsSync, statSync } from 'node:fs';
 import { usageError } from '../../cluster-client/errors.js';

@@ -1,4 +1,4 @@
-/** The sources of an export: a running cluster, or a backup, a copied data directory or another archive. */
+/** Opens the log that is exported into an archive: from a running cluster, a backup, a copied data directory or another archive. */
 
 import type { Connection } from '../../cluster-client/connection.js';
 import { retrying, THROUGH_RESTART } from '../../cluster-client/retry.js';

@@ -1,6 +1,6 @@
 /**
- * Tracks each device's state (last failure, restrictions and units) through the log. From version 6 on each measurement repeats that state
- * (src/state-machine/audits/device-state.ts), and evidence about a moment relies on that copy alone.
+ * Tracks each device's state (last failure, restrictions and units) through the log. From state machine version 6 on, each measurement repeats that
+ * state (src/state-machine/audits/device-state.ts), and evidence about a moment relies on that copy alone.
  */
 
 import { hasFeature } from '#evidence/features.js';

@@ -1,6 +1,6 @@
 /**
- * Compares the history files that a node keeps beside its ledger with the leaves. The history is not evidence, but queries are answered
- * from it.
+ * Compares the files of a node's *history index* (its search index over the log) with the log's records. The index is not evidence, but the node
+ * serves queries from it.
  */
 
 import { join } from 'node:path';

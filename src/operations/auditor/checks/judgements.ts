@@ -1,6 +1,6 @@
 /**
  * Recomputes the policy and the verdict of every audit with the state machine's functions, and compares the audit's certificate with the
- * results. A replay of the consensus log cannot replace this check: an archive has no consensus log, and a node keeps only the latest entries.
+ * results. A replay of the consensus log cannot replace this check: an archive has no consensus log, and a node keeps only the latest Raft entries.
  */
 
 import type { LeafIndex } from '#audit/types.js';

@@ -1,6 +1,6 @@
 /**
- * Checks what records say from version 8 on about a device's certificates, leases and group (src/state-machine/audits/leases.ts, units.ts).
- * Which devices share a key is not checked, because the lists of units are detached bodies that may have been erased.
+ * Checks what records state, from state machine version 8 on, about a device's certificates, leases and group (src/state-machine/audits/leases.ts,
+ * units.ts). Which devices share a key is not checked, because the lists of units are detached bodies that may have been erased.
  */
 
 import type { CborMap } from '#base/cbor.js';

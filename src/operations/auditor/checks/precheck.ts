@@ -1,6 +1,6 @@
 /**
  * The expensive part of checking a record, which needs no earlier record and can therefore run ahead on any thread: signatures, tokens and
- * certificates. Only successes are reported. For anything else `RecordChecks` repeats the work itself, so its findings never depend on what
+ * certificates. Only successes are reported. For anything else `RecordChecks` repeats the work itself, so its results never depend on what
  * was done here. Results are small, because the main thread has to deserialise each of them.
  */
 

@@ -5,7 +5,7 @@
  * It starts from the genesis or, if the log was trimmed, from the snapshot that the node keeps for its peers. That snapshot is trusted
  * because the replay must reproduce the record of its digest at a published position.
  *
- * The stored commit index is only a lower bound, because it is written lazily. Entries beyond it are replayed only as far as a stored,
+ * The stored commit index is only a lower bound, because it is written lazily. Raft entries beyond it are replayed only as far as a stored,
  * cosigned or published tree shows that they were committed.
  */
 

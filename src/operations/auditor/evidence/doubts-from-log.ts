@@ -1,6 +1,6 @@
 /**
- * Reads doubts from the audit log: either a device's doubts file from a copy of the log, or all doubts that the records of any version
- * show.
+ * Reads doubts from the audit log: either a device's doubts file from a copy of the log, or all doubts that the records show, under any state
+ * machine version.
  */
 
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Judges tokens by the coverage statements in a cluster's log. That takes two calls for a day, where a bracket takes five for a token. */
+/** Judges tokens by the coverage statements in a cluster's log. A day's statement takes two gRPC calls, whereas a bracket takes five for each token. */
 
 import { isYes } from '#evidence/answer/answer.js';
 import type { Verdict } from '#evidence/answer/token-verdict.js';

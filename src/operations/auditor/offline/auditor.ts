@@ -1,6 +1,6 @@
 /**
  * Verifies data directories in a child process, because a damaged table file can make a storage engine abort (RocksDB's assertions). The
- * abort is then reported as a finding. One process serves many verifications, one at a time, and is replaced when it exits.
+ * abort is then reported as a fault of the directory. One process serves many verifications, one at a time, and is replaced when it exits.
  */
 
 import { fork, type ChildProcess } from 'node:child_process';

@@ -1,6 +1,7 @@
 /**
- * Finds the newest records that match a filter in a copied data directory. Segment files are used where they belong to this log; the other
- * segments are read from the log, newest first and only once. `taactl audit verify` checks that the files omit nothing.
+ * Finds the newest records that match a filter in a copied data directory. The directory's search index (src/reporting/history/segment.ts) is used
+ * where its files belong to this log. The other parts of the log are read directly, newest first and only once. `taactl audit verify` checks that
+ * the index files omit nothing.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** The audit log in a copied data directory, read like that of a running node: evidence may be needed when no node runs any more. */
+/** Opens the audit log in a copied data directory, to be read like a running node's log. Evidence may be needed when no node runs any more. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

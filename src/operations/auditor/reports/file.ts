@@ -1,4 +1,4 @@
-/** Renders a report in the requested file format. */
+/** Renders a monthly report in the requested file format: PDF, HTML, CSV or CBOR. */
 
 import type { MonthlyReport } from '#reporting/reports/core/format.js';
 import type { DerivedReport } from '#reporting/reports/derive.js';

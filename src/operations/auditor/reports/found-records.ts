@@ -1,6 +1,6 @@
 /**
- * Lets `taactl` find the records that a report needs through a node's history index. Reading the whole log over a connection would take
- * hours after some years.
+ * Lets `taactl` find the records that a monthly report needs through a node's search index over the log. Reading the whole log over a connection
+ * would take hours after some years.
  */
 
 import type { ReportLog } from '#reporting/reports/derive.js';

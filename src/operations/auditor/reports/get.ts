@@ -1,4 +1,4 @@
-/** Gets one report as a file. For the TAA's staff the report is derived from the log; a subscriber's users fetch the report with its receipt. */
+/** Gets one monthly report as a file. For the TAA's staff the report is derived from the log; a subscriber's users fetch it with its receipt. */
 
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { decodeReport, reportHash } from '#reporting/reports/core/format.js';

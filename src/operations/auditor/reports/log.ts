@@ -1,4 +1,4 @@
-/** Reads the recorded reports from the log of a running node or of a copied data directory. */
+/** Reads the recorded monthly reports from the log of a running node or of a copied data directory. */
 
 import { readMonth } from '#state-machine/commands/values.js';
 import { CborReader } from '#base/cbor-reader.js';

@@ -1,4 +1,4 @@
-/** Fetches reports for a subscriber's users, who cannot derive a report from the log. A node sends the file with a receipt that authenticates it. */
+/** Fetches monthly reports for a subscriber's users, who cannot derive a report from the log. A node sends each file with a receipt as proof. */
 
 import { decodeDetails } from '#state-machine/subscribers/details.js';
 import { equalBytes, hexOf } from '#base/bytes.js';

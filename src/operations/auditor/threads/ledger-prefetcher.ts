@@ -1,6 +1,6 @@
 /**
  * Reads the bundles and checkpoints of a stored ledger in advance and has worker threads (./pool.ts) verify them. The prefetcher serves a
- * single caller that asks for each kind in ascending order, and returns exactly the answers of the store, errors included.
+ * single caller that asks for each kind in ascending order, and returns exactly what the ledger's store would return, errors included.
  */
 
 import type { LedgerStore } from '#audit/storage.js';

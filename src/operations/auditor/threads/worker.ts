@@ -1,4 +1,4 @@
-/** A worker thread of `CheckPool`. It answers jobs in the order in which they come. */
+/** A worker thread of `CheckPool` (./pool.ts). The thread verifies the signatures of records and checkpoints, and replies in the order of its jobs. */
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { decodeBundle } from '#audit/tiles.js';

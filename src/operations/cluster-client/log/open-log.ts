@@ -1,4 +1,4 @@
-/** Gives a command or a page the log of its cluster, as far as the person may read it. */
+/** Opens a cluster's audit log for a command or a console page: the whole log for the TAA's staff, and only its own part for a subscriber. */
 
 import type { Connection } from '../connection.js';
 import { clusterLog } from './cluster-log.js';

@@ -1,4 +1,4 @@
-/** Reads the answer to ListAudits into the rows from which the node encoded it (src/platform/wire/past-audits.ts). */
+/** Decodes the response of the gRPC call ListAudits into one row for each past audit (src/platform/wire/past-audits.ts). */
 
 import { MalformedMessage } from '#platform/wire/malformed.js';
 import type { PastAuditMessage, PastAuditsMessage } from '#platform/wire/past-audits.js';

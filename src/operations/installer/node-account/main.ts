@@ -1,4 +1,4 @@
-/** The child process of ./client.ts. */
+/** The child process that ./client.ts starts. The process switches from root to the node's account, and then runs the installer's tasks (./tasks.ts). */
 
 import { codeOf, messageOf } from '#base/thrown.js';
 import { stackOf } from '#platform/program/failure.js';

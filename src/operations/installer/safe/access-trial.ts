@@ -1,4 +1,4 @@
-/** Tests that the credentials in a safe (./format.ts) suffice to open the off-site repository. The test takes no lock and changes nothing there. */
+/** Tests that the credentials in a safe (a node's offline recovery copy) open the off-site repository. The test takes no lock and changes nothing there. */
 
 import { accessSync, constants, existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';

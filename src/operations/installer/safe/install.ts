@@ -1,4 +1,4 @@
-/** Rebuilds a node's directory from its safe (./format.ts). The keys get a new passphrase, so that the safe's passphrase stays off the machine. */
+/** Rebuilds a node's directory from its safe (offline recovery copy). The keys get a new passphrase, so the safe's passphrase stays off the machine. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Tests a safe (./format.ts) for the restore drill: unpacks it like `taad unpack-safe`, then opens the node's files and the off-site repository. */
+/** Tests a safe (offline recovery copy) for the restore drill: unpacks it like `taad unpack-safe`, then opens the node's files and off-site repository. */
 
 import { join } from 'node:path';
 import { hexOf } from '#base/bytes.js';

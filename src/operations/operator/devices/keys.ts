@@ -1,4 +1,4 @@
-/** Finds the device for a new key, and the key of a device by its fingerprint. */
+/** Builds the order that adds a key to a device, and looks up a device's key by the key's fingerprint. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { lookUpDevice } from '../../cluster-client/device-lookup.js';

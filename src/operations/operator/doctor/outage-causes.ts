@@ -1,4 +1,4 @@
-/** The faults that can keep a clock from serving time, for `taactl clock status` and the console. */
+/** Recognises the faults that can keep a node's clock from serving time, such as a silent reference, for `taactl clock status` and the console. */
 
 import type { OutageCause } from '#reporting/diagnosis/clock-states.js';
 import { servesTime } from '../../cluster-client/survey.js';

@@ -1,5 +1,5 @@
 /**
- * Turns the nodes' answers into what `taactl status`, `taactl doctor` and the console tell a person: one verdict about the service, and one
+ * Turns the nodes' replies into what `taactl status`, `taactl doctor` and the console tell a person: one verdict about the service, and one
  * message for each cause. The verdict comes from the leases and the findings, and the choice of advice never changes it.
  */
 

@@ -1,4 +1,4 @@
-/** The operator's step when a TSA joins: from its request to a certificate, the order that registers it, and the addresses of the nodes. */
+/** The operator's step when a TSA joins: issues a certificate for the TSA's request, builds the order that registers the TSA, and lists the nodes' addresses. */
 
 import { existsSync } from 'node:fs';
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** The request for a node's next issuing key. The key is made at the site and stays there, as the node's first keys do. */
+/** Generates a node's next key for signing audit certificates (its *issuing key*), and the certificate request. The key stays at the node's site. */
 
 import { accessSync, constants, existsSync } from 'node:fs';
 import { join } from 'node:path';

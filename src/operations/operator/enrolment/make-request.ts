@@ -1,4 +1,4 @@
-/** The first step when a node or a person joins: keys that stay on this machine, and a request for the certificate authority. */
+/** The first step when a node or a person joins: generates keys that stay on this machine, and writes a request for the certificate authority. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

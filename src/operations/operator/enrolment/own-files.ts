@@ -1,4 +1,4 @@
-/** The files that a node or a person keeps while joining. Every step can be repeated, also after it was interrupted. */
+/** Writes the local files, such as a passphrase, that a node or a person needs for enrolment. Every step can be repeated after an interruption. */
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The keys on which a running cluster depends, so that none of them is destroyed by mistake. */
+/** Lists the keys on which a running cluster depends, so that none of them is destroyed by mistake. */
 
 import { recordAs } from '#state-machine/records/index.js';
 import { tlsKeyInForce } from '#state-machine/members/tls-keys.js';

@@ -1,4 +1,4 @@
-/** The check of a passphrase before it protects a holder's first key. A key may last thirty years, and its copies keep that passphrase. */
+/** Refuses a weak passphrase for the first key of a node or a person. A key may last thirty years, and the key's copies keep that passphrase. */
 
 import { newPassphraseFault } from '#platform/pki/passphrase.js';
 import { usageError } from '../../cluster-client/errors.js';

@@ -1,4 +1,4 @@
-/** The people of a cluster, and who of them can approve an order. */
+/** Fetches the people registered in a cluster and the approval rules, and finds how many signatures an order needs. */
 
 import { canApprove, signaturesNeeded } from '#state-machine/approval/approvals.js';
 import type { Approval, Approvals } from '#state-machine/model.js';

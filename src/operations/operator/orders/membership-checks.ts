@@ -1,4 +1,4 @@
-/** Whether the cluster can go on after a change of its members. */
+/** Checks, before a membership order is given, that the cluster could still issue certificates and would keep its old records. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../cluster-client/connection.js';

@@ -1,4 +1,4 @@
-/** The cluster's policy in words: for `policy show`, and for whoever approves a change. */
+/** Describes the cluster's policy in words, for `taactl policy show` and for the person who approves a change of the policy. */
 
 import type { Approval } from '#state-machine/model.js';
 import {

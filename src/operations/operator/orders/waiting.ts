@@ -1,4 +1,4 @@
-/** How many signatures a waiting order lacks, and until when it waits. */
+/** Counts the signatures that an order still lacks while it waits for approval, and formats the order's deadline. */
 
 import { taiNs } from '#base/time/types.js';
 import { utc } from '../time-text.js';

@@ -1,4 +1,4 @@
-/** Whether notices reach subscribers: what is queued for each contact, what never arrived, and the result of a test e-mail. */
+/** Finds out whether notices reach subscribers: the notices queued for each contact, those that never arrived, and the result of a test e-mail. */
 
 import type { Contact } from '#state-machine/subscribers/details.js';
 import type { RpcError } from '#platform/wire/rpc-error.js';

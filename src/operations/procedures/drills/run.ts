@@ -1,4 +1,4 @@
-/** Runs a drill from the opening of its register entry to its closing, and keeps its transcript. */
+/** Runs a drill: opens the drill's register entry, performs the drill, attaches the transcript, and closes the entry if the drill passed. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterAccess } from '../../cluster-client/connection.js';

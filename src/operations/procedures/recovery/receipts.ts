@@ -1,6 +1,6 @@
 /**
- * Finds traces of the lost records in receipts that TSAs have kept. From version 6 on, every measurement counts the stops, releases and
- * refused keys of its device, so a receipt shows that some of those are lost, though not which.
+ * Finds traces of the records that a recovery has lost, in receipts that TSAs have kept. From state machine version 6 on, every measurement counts
+ * the stops, releases and refused keys of its device. So a receipt shows that some of those records are lost, though not which.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,6 +1,6 @@
 /**
  * Reads the facts that survived a recovery, for comparison with the evidence files that people have kept. The facts come from the replicated
- * state, because a restored node has no index for hours, and may have no old records. The log is searched only if no node gives that state.
+ * state, because a restored node has no search index for hours, and may have no old records. The log is searched only if no node gives that state.
  */
 
 import type { CborMap } from '#base/cbor.js';

@@ -1,6 +1,6 @@
 /**
- * Searches for the token lists of many tokens of one device in one call. Nothing is asked until the lists of one of those tokens are needed.
- * From then on, the node searches for the next batch while the caller judges the last one.
+ * Searches for the token lists of many tokens of one device in one call to a node. No call is made until the lists of one of those tokens are
+ * needed. From then on, the node searches for the next batch of tokens while the caller judges the previous batch.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
