@@ -1,4 +1,4 @@
-/** The items that the accreditation criteria demand of a TAA policy (運用規程), in their order. */
+/** Lists the topics, D1.1 to D1.14, that the accreditation criteria require a TAA policy (運用規程) to cover. */
 
 import type { VariableName } from './terms.js';
 import type { Language } from '#base/language.js';

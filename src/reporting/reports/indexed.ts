@@ -1,4 +1,4 @@
-/** A ReportLog that uses a node's history index (src/reporting/history) to find the relevant records. */
+/** Implements `ReportLog`, the view of the log from which monthly reports are derived, with a node's search index (src/reporting/history). */
 
 import { setImmediate as pause } from 'node:timers/promises';
 import type { ClockSum } from '../history/clock-sums.js';

@@ -1,4 +1,4 @@
-/** Finds the records for a monthly report by scanning a log that has no index, such as a copied data directory. A node uses ./indexed.ts instead. */
+/** Finds the records for a monthly report by scanning a log without a search index, such as a copied data directory. A node uses ./indexed.ts. */
 
 import { setImmediate as pause } from 'node:timers/promises';
 import { CborKeyPicker } from '#base/cbor/pick.js';

@@ -1,4 +1,4 @@
-/** The input of a compliance check (CheckContext), its output (CriterionFinding), and helpers for writing findings. */
+/** Defines the input of a compliance check (`CheckContext`) and its result (`CriterionFinding`), with helpers that build such results. */
 
 import type { PosixSeconds } from '#base/calendar.js';
 import type { EntryKind } from '#state-machine/register/kinds.js';

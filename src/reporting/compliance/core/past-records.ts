@@ -1,6 +1,6 @@
 /**
- * Synchronous access to the log for compliance checks. A query that has no cached answer returns nothing and is noted; ../gather.ts then
- * answers the noted queries and evaluates the table again.
+ * Gives compliance checks synchronous access to the log. A query that has no cached result returns nothing and is noted; ../gather.ts then runs the
+ * noted queries and evaluates the compliance table again.
  */
 
 import type { PosixSeconds } from '#base/calendar.js';

@@ -1,4 +1,4 @@
-/** Remedy commands shared by several findings, and the order in which to run them. Words in capitals are placeholders. */
+/** Holds the commands that several compliance checks recommend as remedies, and the order in which to run them. Words in capitals are placeholders. */
 
 import { shellQuote } from '#base/safe-text.js';
 import { entryKinds, stagesOf, type EntryKind } from '#state-machine/register/kinds.js';

@@ -1,4 +1,4 @@
-/** The report's colours: dark on white, so that photocopies and greyscale prints stay legible. */
+/** The monthly report's colours: dark on white, so that photocopies and greyscale prints stay legible. */
 export const colours = {
   text: '#1a1f26',
   quiet: '#5b6672',

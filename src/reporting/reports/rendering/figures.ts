@@ -1,4 +1,4 @@
-/** Formats numbers and times for report pages. */
+/** Formats numbers and times for the pages of a monthly report. */
 
 import { posixLabel } from '#base/calendar.js';
 import { DAY, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';

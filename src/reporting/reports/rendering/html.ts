@@ -1,4 +1,4 @@
-/** Renders a report as one HTML file: no external resources, no scripts, and all text escaped. */
+/** Renders a monthly report as one HTML file: no external resources, no scripts, and all text escaped. */
 
 import { colours, toneColours } from './colours.js';
 import type { Drawing, ShapeStyle, Shape } from './drawing.js';

@@ -1,4 +1,4 @@
-/** The report's messages in English and Japanese. Unknown codes are shown unchanged. */
+/** The monthly report's texts in English and Japanese. A code that has no text is shown unchanged. */
 
 import { tsaFailureTitles } from '#evidence/messages/details/token-audit.js';
 import type { Results } from '../core/format.js';

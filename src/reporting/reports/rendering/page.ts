@@ -1,4 +1,4 @@
-/** The layout model of a report: an ordered list of blocks, which HTML and PDF both render. */
+/** The layout model of a monthly report: an ordered list of blocks, which HTML and PDF both render. */
 
 import { safeText } from '#base/safe-text.js';
 import type { Drawing } from './drawing.js';

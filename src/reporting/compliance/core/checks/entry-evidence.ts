@@ -1,4 +1,4 @@
-/** Helpers that cite a register entry as the evidence of a finding. */
+/** Helpers that cite a register entry as the evidence for the result of a compliance check. */
 
 import type { EntryFacts } from '../cluster-facts.js';
 import { lastStepOf } from '../entry-history.js';

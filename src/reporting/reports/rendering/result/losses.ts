@@ -1,4 +1,4 @@
-/** Describes the time that a subscriber's TSAs spent without service, for the box at the top of a report: one sentence for each cause. */
+/** Describes the time that a subscriber's TSAs spent without service, for the summary box of a monthly report: one sentence for each cause. */
 
 import { max } from '#base/time/arithmetic.js';
 import { MINUTE } from '#base/time/types.js';
