@@ -1,4 +1,4 @@
-/** The host's clock (CLOCK_REALTIME) as the clock under audit: most TSAs take `genTime` from it. */
+/** Reads the host's clock (CLOCK_REALTIME) as the clock under audit, because most TSAs take `genTime` from that clock. */
 
 import { measureWallOffsetRange, readWall } from '#platform/files/wall-clock.js';
 import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '#base/time/leap-table.js';

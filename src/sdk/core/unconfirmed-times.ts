@@ -4,7 +4,7 @@
  * There is no fault if the TSA's clock stayed right or the interlock stayed closed, so a node cannot put good tokens in doubt by lying.
  *
  * Distributed time is also false after a *pause*: a virtual machine resumes with all its clocks behind, and no local clock shows the pause.
- * The sites' answers before and after the pause then contradict each other. Nothing shows when the pause fell between those answers, so all
+ * The sites' replies before and after the pause then contradict each other. Nothing shows when the pause fell between those replies, so all
  * the times written between them count. A program that is killed after a pause compares nothing any more. After a restart, the program finds
  * the TSA's clock behind, and reports the times of the unrecorded tokens that the earlier run left on disk.
  */

@@ -9,7 +9,7 @@
  *   the difference is wholly within half the limit     confirmed, even at the slew that ./assumed-slew.ts allows for
  *   the difference is wholly beyond the limit          refuted
  *   neither                                            plain
- *   no second site answers                             plain, unless ./tolerated-tokens.ts gets its answer
+ *   no second site answers                             plain, unless ./tolerated-tokens.ts gets a later reply
  *
  * A pause between the check and the answers refutes a right token, and never confirms a wrong one. So comparisons are frequent. The
  * monotonic clock runs on while the program restarts or stalls, so the comparison stays open across both. A reboot or a suspend ends the
