@@ -20,7 +20,8 @@ const NOT_CODES: Readonly<Record<string, RegExp>> = {
   'placeholders and labels in printed text': /^(LEVER|DAYS|SHELL|CERTIFICATES|REPAIRED|DAMAGED)$/,
   'names of algorithms': /^(ECDH|HMAC|SHAKE128|NFK?C)$/,
   'errors of Node': /^ERR_ACCESS_DENIED$/,
-  'values of the enumerations in proto/': /^((CLOCK_STATE|LEAP_STATE|TIMESCALE|LANE)_\w+|UNSPECIFIED)$/,
+  'values of the enumerations in proto/':
+    /^((CLOCK_STATE|LEAP_STATE|TIMESCALE|LANE|RAFT_ROLE)_\w+|UNSPECIFIED)$/,
   'words of HTTP, PDF, PKCS #11 and SignServer': /^(HEAD|CONNECT|SERVICE_UNKNOWN|EFF|VRI|CKR_\w+|NEGATIVE)$/,
   'words for npm packages':
     /^(EMESSAGE|CONN|ENVELOPE|UNEXPECTED_TOKEN|MULTIPLE_DOCS|QUOTE_DOUBLE|UTF8|UTF16|SJIS)$/,
