@@ -1,4 +1,4 @@
-/** A real browser for the tests of pages. */
+/** Starts a real browser for the tests of web pages. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,6 +1,6 @@
 /**
  * Finds the codes that the source declares, and the words that tests use. A code is a value by which a program tells one refusal, error,
- * finding or event from another. The search goes by spelling, so a new family of codes needs no entry here.
+ * finding or event from another. The search goes by spelling, so a new family of codes needs no change here.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * The mock timers of `node:test` for one test, safe from what earlier tests of the process have left behind.
+ * Enables the mock timers of `node:test` for one test, safe from what earlier tests of the process have left behind.
  *
  * A socket of an earlier test may close during this one, and clear its timer then. A mock timer keeps its place in the queue
  * after a reset, so clearing it removes another timer. If the queue is empty, its length becomes −1, and the timers of the next tests

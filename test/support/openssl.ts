@@ -1,4 +1,7 @@
-/** Tests that compare with OpenSSL are skipped on a machine without it. The `openssl` of macOS is LibreSSL, which lacks their options. */
+/**
+ * Provides `opensslTest`, which skips a test on a machine without OpenSSL 3 or later. The `openssl` of macOS is LibreSSL, which lacks the
+ * options that the tests use.
+ */
 
 import { spawnSync } from 'node:child_process';
 import test from 'ava';

@@ -1,5 +1,5 @@
 /**
- * How many seeds or random inputs a property test takes: a tenth in `npm test` and `.ci/run`, and all of them in
+ * Decides how many seeds or random inputs a property test takes: a tenth in `npm test` and `.ci/run`, and all of them in
  * `npm run test:all` and `.ci/nightly`.
  * The tenth is the beginning of the same sequence, so what fails in the short run fails in the full one.
  *

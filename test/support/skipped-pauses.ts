@@ -1,4 +1,4 @@
-/** Virtual time for a loop that pauses with `node:timers/promises`, and reads `performance.now()`. It serves one test at a time. */
+/** Provides virtual time for a loop that pauses with `node:timers/promises`, and reads `performance.now()`. It serves one test at a time. */
 
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';

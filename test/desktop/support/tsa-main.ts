@@ -1,4 +1,4 @@
-/** A TSA that connects with the options in a JSON file, waits until it may issue, and prints the number of its certificate. */
+/** Runs a test TSA that connects with the options in a JSON file, waits until it may issue, and prints the number of its certificate. */
 
 import { readFileSync } from 'node:fs';
 import { connect, type ConnectOptions } from '#sdk/index.js';

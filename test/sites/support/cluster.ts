@@ -1,4 +1,4 @@
-/** Helpers that administer the test cluster from the administrators' machine (`office`), and read the cluster's state. */
+/** Administers the test cluster from the administrators' machine (`office`), and reads the cluster's state. */
 
 import { stringify } from 'yaml';
 import { until } from '../../support/cluster/until.js';

@@ -1,4 +1,4 @@
-/** A new cluster and its TSA, installed by typing what the guides say. */
+/** Installs a new cluster and its TSA on the test machines, by typing the commands of the guides. */
 
 import { parse } from 'yaml';
 import { currentPackage } from './artifacts.js';

@@ -1,4 +1,4 @@
-/** One machine: a container with real systemd, in a network namespace whose only link leads to the router. */
+/** Runs one test machine: a container with real systemd, in a network namespace whose only link leads to the router. */
 
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** The addresses and rate limits of the imitated ntp.nict.jp, whose servers run on the test router. The limits are those of NICT's public service. */
+/**
+ * Holds the addresses and rate limits of the imitated ntp.nict.jp, whose servers run on the test router. The limits are those of NICT's
+ * public service.
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 

@@ -1,5 +1,5 @@
 /**
- * The machines and the router between them. No namespace has a link to the host, so no packet can leave. With TAA_SITES_KEEP=1, a test
+ * Sets up the test machines and the router between them. No namespace has a link to the host, so no packet can leave. With TAA_SITES_KEEP=1, a test
  * uses the machines that are running, and leaves them running.
  */
 

@@ -1,4 +1,4 @@
-/** An agent in a process of its own, with an HTTPS gate and a client certificate for SignServer, whose files a test replaces. */
+/** Runs an agent in a process of its own, with an HTTPS gate and a client certificate for SignServer, whose files a test replaces. */
 
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A real nginx with files of its own, for tests and benchmarks. */
+/** Starts a real nginx with its own configuration and temporary files, for tests and benchmarks. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

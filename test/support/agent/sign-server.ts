@@ -1,5 +1,5 @@
 /**
- * A stand-in for SignServer, which cannot be built for these tests. It follows the documents of two of its parts: the
+ * Provides a stand-in for SignServer, which cannot be built for these tests. It follows the documents of two of its parts: the
  * StatusPropertiesWorker behind /signserver/process, and the StatusReadingLocalComputerTimeSource with LEAPSECOND_HANDLING set to STOP.
  */
 

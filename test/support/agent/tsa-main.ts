@@ -1,5 +1,5 @@
 /**
- * A TSA in a process that a test can kill or freeze: `node tsa-main.js PORT FOLDER`. It signs one request after the other, and answers HTTP
+ * Runs a TSA in a process that a test can kill or freeze: `node tsa-main.js PORT FOLDER`. It signs one request after the other, and answers HTTP
  * status 500 to the path /bad. The folder holds its unit, so that a restart keeps the unit. Once it listens, it sends its parent a message.
  * The parent can send the milliseconds that each token takes, and the TSA then refuses requests beyond a queue of four.
  */

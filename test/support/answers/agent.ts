@@ -1,4 +1,4 @@
-/** The agent of a simulated TSA: the production decision logic, prober and token checks, wired together without threads, sockets and files. */
+/** Runs the agent of a simulated TSA: the production decision logic, prober and token checks, wired together without threads, sockets and files. */
 
 import {
   nextSnapshot,

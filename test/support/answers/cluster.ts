@@ -1,5 +1,5 @@
 /**
- * The TAA in a simulation of `npm run answers`: two or three whole nodes with real keys, on simulated disks and a simulated network. Their
+ * Runs the TAA in a simulation of `npm run answers`: two or three whole nodes with real keys, on simulated disks and a simulated network. Their
  * clocks read the true time directly, because the clock code has separate simulations.
  */
 

@@ -1,4 +1,4 @@
-/** One machine of a TSA: its clocks, its unit, and the SDK or agent that runs on it. */
+/** Simulates one machine of a TSA: its clocks, its unit, and the SDK or agent that runs on the machine. */
 
 import type { OwnReading } from '#sdk/core/events.js';
 import { hexOf } from '#base/bytes.js';

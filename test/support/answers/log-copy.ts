@@ -1,4 +1,4 @@
-/** A node's log in memory, with the interface through which `taactl` reads a copied data directory. */
+/** Holds a node's log in memory, with the interface through which `taactl` reads a copied data directory. */
 
 import type { DetachedBody } from '#audit/types.js';
 import type { StoredLog } from '#operations/auditor/offline/log.js';

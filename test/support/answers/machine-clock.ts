@@ -1,4 +1,4 @@
-/** The monotonic clock, the uptime and the timers of a simulated TSA's machine. They stand still together while the machine is paused. */
+/** Simulates the monotonic clock, the uptime and the timers of a TSA's machine. They stand still together while the machine is paused. */
 
 import { monoNs, type MonoNs } from '#base/time/types.js';
 import type { Life } from '../simulation/scheduler.js';

@@ -1,4 +1,4 @@
-/** The cache that ./builds.ts puts around pure functions. Bytes are compared by their contents, and other objects by identity. */
+/** Implements the cache that ./builds.ts puts around pure functions. Bytes are compared by their contents, and other objects by identity. */
 
 import { hash } from 'node:crypto';
 

@@ -1,4 +1,4 @@
-/** Planted bugs that give wrong answers. Each names the kind of simulation that finds the bug, and the property that the bug violates. */
+/** Lists planted bugs that give wrong answers. Each names the kind of simulation that finds the bug, and the property that the bug violates. */
 
 import type { Alteration } from '../cluster/builds/altered-build.js';
 import { MS, S } from '../simulation/units.js';

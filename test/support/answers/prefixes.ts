@@ -1,5 +1,5 @@
 /**
- * The earlier states of a simulated cluster's log, as a disconnected node or an old backup would serve them. Each state ends at a
+ * Provides the earlier states of a simulated cluster's log, as a disconnected node or an old backup would serve them. Each state ends at a
  * checkpoint that the nodes really published, so its date is one that the holder of a document could get.
  */
 

@@ -1,4 +1,4 @@
-/** One run of the SDK on a simulated TSA's host: the production state machine, whose effects are carried out against the simulated nodes. */
+/** Runs the SDK on a simulated TSA's host: the production state machine, whose effects are carried out against the simulated nodes. */
 
 import type { TokenState } from '#agent/tokens/ports.js';
 import { concat, hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Time-stamping units with real keys, and their responses to RFC 3161 requests. */
+/** Creates time-stamping units with real keys for simulated TSAs, and the units' responses to RFC 3161 requests. */
 
 import { bytesOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';

@@ -1,5 +1,5 @@
 /**
- * The class `World`: the TAA and the TSA of one simulation, and the actions that people can take there. It notes every fact that the test
+ * Defines the class `World`: the TAA and the TSA of one simulation, and the actions that people can take there. It notes every fact that the test
  * oracle needs.
  */
 

@@ -1,4 +1,4 @@
-/** A log with real signatures that tests export as an archive, and kinds of damage that the TypeScript and Python verifiers must both report. */
+/** Builds a log with real signatures that tests export as an archive, and kinds of damage that the TypeScript and Python verifiers must both report. */
 
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

@@ -1,4 +1,4 @@
-/** A log with real signatures that has a record for nearly every rule of docs/reference/whole-log.md. */
+/** Builds a log with real signatures that has a record for nearly every rule of docs/reference/whole-log.md. */
 
 import { anchorRequest } from '#state-machine/anchors.js';
 import { statementOf, type Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** A log as a later release would write it. */
+/** Builds an audit log with records that this program does not know, as a later release would write it. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { encode, type CborObject } from '#base/cbor.js';

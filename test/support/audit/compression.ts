@@ -1,5 +1,5 @@
 /**
- * A stand-in for the compression of a ledger on disk. Brotli's output may differ between versions of Node, but a seeded simulation must
+ * Provides a stand-in for the compression of a ledger on disk. Brotli's output may differ between versions of Node, but a seeded simulation must
  * always run the same.
  */
 

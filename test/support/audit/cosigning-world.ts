@@ -1,5 +1,5 @@
 /**
- * Cosigning nodes on a simulated network and disk, under one seed. Messages are delayed, lost, duplicated and reordered; nodes
+ * Simulates nodes that cosign checkpoints, on a simulated network and disk, under one seed. Messages are delayed, lost, duplicated and reordered; nodes
  * crash between any two steps and restart with what was durable. Every step is checked against the invariants.
  */
 

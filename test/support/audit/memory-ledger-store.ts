@@ -1,5 +1,5 @@
 /**
- * A ledger store in memory: for the simulator, for laboratories without a disk, and as the model for the conformance
+ * Implements a ledger store in memory: for the simulator, for laboratories without a disk, and as the model for the conformance
  * tests of real stores. Callbacks run at once, or through `later` if the caller simulates a disk.
  */
 

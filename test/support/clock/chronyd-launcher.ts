@@ -1,5 +1,5 @@
 /**
- * A real chronyd on loopback, beside any that the host runs: it never touches the clock (`-x`), and has ports, keys and
+ * Starts a real chronyd on loopback, beside any that the host runs: it never touches the clock (`-x`), and has ports, keys and
  * files of its own. For tests and benches.
  */
 import { execFileSync, spawn } from 'node:child_process';

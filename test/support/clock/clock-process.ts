@@ -1,5 +1,5 @@
 /**
- * A clock in a process of its own, for tests that kill or stop it: `node clock-process.js PORT [MEMORY]`. Each line that it writes is a
+ * Runs a clock in a process of its own, for tests that kill or stop it: `node clock-process.js PORT [MEMORY]`. Each line that it writes is a
  * JSON object: `{served}` (TAI, every few milliseconds while time is served), `{anomaly, mono}`, and `{resumed, serving}` after this
  * process was paused: when its main thread first read the clock again, and when the clock was synchronised.
  */

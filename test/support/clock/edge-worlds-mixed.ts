@@ -1,5 +1,5 @@
 /**
- * Clock simulations with many faults at once. *Troubles* are faults that break no assumption of the clock: lying and smearing monitors,
+ * Runs clock simulations with many faults at once. *Troubles* are faults that break no assumption of the clock: lying and smearing monitors,
  * wrong leap flags, routes that change, queues, silence, forged packets and garbage, and an oscillator that follows the temperature and
  * ages. The true time must stay in [earliest, latest] through all of them. Then one *assumption is broken*, and the clock must notice
  * within its bound.

@@ -1,4 +1,4 @@
-/** Seeded random numbers for the tests of the clock: the same seed gives the same run. */
+/** Generates seeded random numbers for the tests of the clock: the same seed gives the same run. */
 
 import { Prng } from '#raft/core/prng.js';
 

@@ -1,5 +1,5 @@
 /**
- * Several simulated clocks on one true time, with datagrams between them: each node has an oscillator, a reference and
+ * Simulates several clocks on one true time, with datagrams between them: each node has an oscillator, a reference and
  * paths of its own. Delays are drawn between `least` and `most`; a node that is paused neither asks nor answers.
  */
 

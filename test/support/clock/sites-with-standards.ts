@@ -1,4 +1,7 @@
-/** Three sites (./three-sites.ts), each with its own frequency standard. Every minute an oracle that knows the true time checks each clock's reading. */
+/**
+ * Simulates three sites (./three-sites.ts), each with its own frequency standard. Every minute an oracle that knows the true time checks
+ * each clock's reading.
+ */
 
 import { builtinLeapTable, posixNsFromTai, type LeapTable } from '#base/time/leap-table.js';
 import { HOUR, MINUTE, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';

@@ -1,5 +1,5 @@
 /**
- * Three simulated clocks with the generated configuration, in an environment that a test changes. The simulations in ./service and
+ * Simulates three clocks with the generated configuration, in an environment that a test changes. The simulations in ./service and
  * ./overlaps judge these clocks.
  */
 

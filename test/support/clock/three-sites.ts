@@ -1,4 +1,4 @@
-/** Three sites at real distances from NICT, on virtual time. Time jumps from one event to the next, so days cost seconds. */
+/** Simulates the clocks of three sites at real distances from NICT, on virtual time. Time jumps from one event to the next, so days cost seconds. */
 
 import { decodeMemory, encodeMemory } from '#clock/core/memory.js';
 import type { ClockEvent } from '#clock/core/events.js';

@@ -1,5 +1,5 @@
 /**
- * A laboratory cluster whose sites are all lost, and its recovery on new addresses, for a test and a benchmark. The blocks of the guides
+ * Sets up a laboratory cluster whose sites are all lost, and its recovery on new addresses, for a test and a benchmark. The blocks of the guides
  * are typed into a shell, in which each machine is a folder, and `sudo` and `systemd-run` only run their command.
  */
 

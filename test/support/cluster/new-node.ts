@@ -1,4 +1,4 @@
-/** A node that the genesis does not name: its keys, certificates and configuration, and its process. */
+/** Sets up a node that the genesis does not name: its keys, certificates and configuration, and its process. */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * A disposable root file system for installation tests: this machine's files under an overlay in memory, in a separate mount namespace. All
+ * Creates a disposable root file system for installation tests: this machine's files under an overlay in memory, in a separate mount namespace. All
  * writes are discarded at the end, except those in one shared directory. The network is this machine's.
  */
 

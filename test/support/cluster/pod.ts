@@ -1,5 +1,5 @@
 /**
- * The pod of deploy/kubernetes.yaml without Kubernetes: umoci unpacks the image, and runc runs it with the account, the rights and the
+ * Runs the pod of deploy/kubernetes.yaml without Kubernetes: umoci unpacks the image, and runc runs it with the account, the rights and the
  * volumes that the manifest names. Scheduling, resources and the filter of system calls are left out.
  */
 

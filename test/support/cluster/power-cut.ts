@@ -1,5 +1,5 @@
 /**
- * Disks whose power can be cut: small ext4 file systems on loop mounts, shut down by the file system's own ioctl without writing
+ * Creates disks whose power can be cut: small ext4 file systems on loop mounts, shut down by the file system's own ioctl without writing
  * anything back. What was synced by fdatasync is there afterwards, everything else is gone. Needs root, loop devices and a C
  * compiler.
  */

@@ -1,5 +1,5 @@
 /**
- * The end-to-end fault scenario, on real processes: three nodes audit a TSA with a right clock and a TSA with a wrong clock, through many
+ * Runs the end-to-end fault scenario, on real processes: three nodes audit a TSA with a right clock and a TSA with a wrong clock, through many
  * faults within a minute. At the end the evidence is checked as an auditor would check it.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

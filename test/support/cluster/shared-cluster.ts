@@ -1,5 +1,5 @@
 /**
- * One cluster for all files of test/slow/cluster/shared, which run in one process. Their tests must leave every node running, give their
+ * Starts one cluster for all files of test/slow/cluster/shared, which run in one process. Their tests must leave every node running, give their
  * devices and people names of their own, and not assume that the log holds nothing else.
  */
 

@@ -1,5 +1,5 @@
 /**
- * A node whose background jobs poll and retry within a second or two, where a production node waits for up to a minute. Tests of what those
+ * Provides a node whose background jobs poll and retry within a second or two, where a production node waits for up to a minute. Tests of what those
  * jobs do would otherwise spend most of their time waiting. Consensus, clocks and audits keep their real timing.
  */
 

@@ -1,4 +1,4 @@
-/** A port on loopback that drops every SYN, like a site behind a firewall: its listener never accepts, and its backlog is full. */
+/** Opens a port on loopback that drops every SYN, like a site behind a firewall: its listener never accepts, and its backlog is full. */
 
 import { once } from 'node:events';
 import { connect } from 'node:net';

@@ -1,4 +1,4 @@
-/** Fixed scenarios of a TAA, from its first day to neglect, that give the rows of the compliance table their different statuses (colours). */
+/** Holds fixed scenarios of a TAA, from its first day to neglect, that give the rows of the compliance table their different statuses (colours). */
 
 import { durNs, taiNs } from '#base/time/types.js';
 import type { MeasurementFacts } from '#state-machine/model.js';

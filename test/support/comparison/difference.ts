@@ -1,4 +1,4 @@
-/** The types for the results that the working tree and a release give for the same history, and for the differences between these results. */
+/** Defines the types for the results that the working tree and a release give for the same history, and for the differences between these results. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { JudgedMoment, MomentRefusal } from '#evidence/moment/index.js';

@@ -1,5 +1,5 @@
 /**
- * The type of an item in ./intended.ts, the list of intended differences from the last release. An item says separately *where* a
+ * Defines the type of an item in ./intended.ts, the list of intended differences from the last release. An item says separately *where* a
  * difference may occur and *what* may differ. The *where* part sees no result, so a test can try that part on other scenarios without
  * building a release.
  */

@@ -1,5 +1,5 @@
 /**
- * The differences from the last release that are intended. Any other difference fails `npm run compare`. ./intended-difference.ts explains
+ * Lists the differences from the last release that are intended. Any other difference fails `npm run compare`. ./intended-difference.ts explains
  * the parts of an entry. The commit that moves `LAST_RELEASE` empties this list.
  */
 

@@ -1,4 +1,4 @@
-/** The modules that decide verdicts, loaded from one built checkout: the working tree, or a release. */
+/** Loads the modules that decide verdicts from one built checkout: the working tree, or a release. */
 
 import type * as CryptoModule from '#base/crypto.js';
 import type * as BracketModule from '#operations/auditor/evidence/bracket.js';

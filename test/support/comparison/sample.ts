@@ -1,5 +1,5 @@
 /**
- * The seeds that `npm run compare` takes without options. test/medium/comparison/sample.test.ts checks that they exercise every rule of the
+ * Lists the seeds that `npm run compare` takes without options. test/medium/comparison/sample.test.ts checks that they exercise every rule of the
  * verifier, and every set-up and event of a generated month. `npm run compare -- --find NAME` finds a seed for a new rule or event.
  */
 

@@ -1,4 +1,4 @@
-/** Hand-written scenarios about a token for `npm run compare`. They cover circumstances that the generators produce too rarely. */
+/** Holds scripted scenarios about a token for `npm run compare`. They cover circumstances that the generators produce too rarely. */
 
 import { taiNs } from '#base/time/types.js';
 import { generateKey } from '#platform/pki/signer.js';

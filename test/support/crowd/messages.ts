@@ -1,4 +1,4 @@
-/** The messages between the load test's parent process (./crowd.ts) and the child processes that run its TSAs (./clients.ts). */
+/** Defines the messages between the load test's parent process (./crowd.ts) and the child processes that run its TSAs (./clients.ts). */
 
 export interface CrowdClient {
   readonly name: string;

@@ -1,4 +1,4 @@
-/** The expected values of each panel of the Grafana dashboard: for a healthy cluster, and for the fault that the panel exists to show. */
+/** Lists the expected values of each panel of the Grafana dashboard: for a healthy cluster, and for the fault that the panel exists to show. */
 
 /** The values of each series in promtool's notation, one a minute for an hour. Null removes a healthy series. */
 export type Series = Readonly<Record<string, string | null>>;

@@ -1,5 +1,5 @@
 /**
- * Planted bugs in the overall verdict of `taactl doctor`, which ./agreement.ts or ./gate-scenes.ts must find. Each names the fault that
+ * Lists planted bugs in the overall verdict of `taactl doctor`, which ./agreement.ts or ./gate-scenes.ts must find. Each names the fault that
  * exposes the bug.
  */
 

@@ -1,4 +1,4 @@
-/** Two outside time-stamping services for a test log, and the list files that carry their anchors. */
+/** Provides two outside time-stamping services for a test log, and the list files that carry their anchors. */
 
 import { ListAnchors } from '#operations/auditor/evidence/lists/anchored-lists.js';
 import { proofPartsOf } from '#operations/auditor/evidence/proof-parts.js';

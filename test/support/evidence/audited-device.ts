@@ -1,5 +1,5 @@
 /**
- * A device that is audited for days, in a log with real signatures: audits pass and fail, it is stopped and released, and
+ * Simulates a device that is audited for days, in a log with real signatures: audits pass and fail, it is stopped and released, and
  * evidence is taken from the log as from a running node.
  */
 

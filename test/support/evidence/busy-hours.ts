@@ -1,4 +1,4 @@
-/** A TSA that records many tokens for some hours, with its published evidence, and the documents of its customers. */
+/** Simulates a TSA that records many tokens for some hours, with its published evidence, and the documents of its customers. */
 
 import { randomBytes } from 'node:crypto';
 import { sha256 } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** A CA's web server on loopback. */
+/** Starts a test CA's web server on loopback, which serves or redirects to files such as CRLs, and notes each request. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';

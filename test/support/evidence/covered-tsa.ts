@@ -1,4 +1,4 @@
-/** A TSA whose tokens a published evidence file covers, for `taactl check --evidence`. */
+/** Builds a TSA whose tokens a published evidence file covers, for `taactl check --evidence`. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** An example of every reason that a verifier can give for an answer, for tests of the sentences that explain the reasons. */
+/** Holds an example of every reason that a verifier can give for an answer, for tests of the sentences that explain the reasons. */
 
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import { untranslated } from '#evidence/messages/text.js';

@@ -1,4 +1,4 @@
-/** A consistent three-member genesis with real keys, and its administrator, for tests. */
+/** Builds a consistent three-member genesis with real keys, and its administrator, for tests. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { createRoot, openAuthority } from '#platform/pki/ca.js';

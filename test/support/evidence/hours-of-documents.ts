@@ -1,4 +1,4 @@
-/** Documents that a recording TSA has stamped over many hours, and the published folder of its TAA. */
+/** Generates documents that a recording TSA has stamped over many hours, and the published folder of its TAA. */
 
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';

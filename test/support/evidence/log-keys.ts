@@ -1,4 +1,4 @@
-/** Log keys for tests: Ed25519 keys from fixed seeds, so that fixtures are the same in every run. */
+/** Provides nodes' log-signing keys for tests: Ed25519 keys from fixed seeds, so that fixtures are the same in every run. */
 
 import { createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto';
 import { checkpointPolicy, type CheckpointPolicy, type PolicyNode } from '#evidence/log/checkpoint-policy.js';

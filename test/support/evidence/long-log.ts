@@ -1,5 +1,5 @@
 /**
- * A TSA in a log of years, behind the real listeners of a node. The billions of records of other TSAs are holes in the array of leaves:
+ * Simulates a TSA in a log of years, behind the real listeners of a node. The billions of records of other TSAs are holes in the array of leaves:
  * they count in the Merkle tree, and all their index files are one shared file.
  */
 

@@ -1,4 +1,4 @@
-/** A cluster whose second node was replaced: real keys, signed orders, attesting checkpoints, certificates with receipts. */
+/** Builds a cluster whose second node was replaced: real keys, signed orders, attesting checkpoints, certificates with receipts. */
 
 import { statementOf } from '#state-machine/orders/index.js';
 import type { MembershipOrder } from '#evidence/members/membership-orders.js';

@@ -1,4 +1,7 @@
-/** The files that OpenSSL made with ./ml-dsa-samples.sh, and a TSA that signs further tokens with the keys of their units. */
+/**
+ * Loads the ML-DSA sample files that OpenSSL made with ./ml-dsa-samples.sh, and provides a TSA that signs further tokens with the keys of
+ * the samples' units.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

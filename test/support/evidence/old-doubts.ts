@@ -1,4 +1,4 @@
-/** Makes the doubts file of a TSA long, without putting any of its new tokens in doubt. */
+/** Adds many old doubts to a test TSA, so that its doubts file becomes long while none of its new tokens is in doubt. */
 
 import { DAY, MINUTE, taiNs } from '#base/time/types.js';
 import type { AuditedDevice } from './audited-device.js';

@@ -1,4 +1,4 @@
-/** A CA whose certificates, CRLs and OCSP responses OpenSSL writes, and the time-stamping units that it certifies. */
+/** Provides a CA whose certificates, CRLs and OCSP responses OpenSSL writes, and the time-stamping units that it certifies. */
 
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, sign, X509Certificate, type KeyObject } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** The published folder of a simulated TAA, a web server for it that can misbehave, and a holder who checks an invoice by its address. */
+/** Provides the published folder of a simulated TAA, a web server for it that can misbehave, and a holder who checks an invoice by its address. */
 
 import { createHash, generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

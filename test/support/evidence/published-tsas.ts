@@ -1,4 +1,4 @@
-/** Several TSAs of one TAA, each with a unit and a published evidence file of its own. */
+/** Builds several TSAs of one TAA, each with a unit and a published evidence file of its own. */
 
 import { MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';

@@ -1,4 +1,4 @@
-/** Seeded draws for property tests: the same seed gives the same test. */
+/** Generates seeded random values for property tests: the same seed gives the same test. */
 
 import { Prng } from '#raft/core/prng.js';
 

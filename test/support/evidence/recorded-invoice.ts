@@ -1,4 +1,7 @@
-/** The published folder for a TSA that records its tokens, and two stamped invoices: one whose token is on record, and one that a key thief backdated. */
+/**
+ * Builds the published folder for a TSA that records its tokens, and two stamped invoices: one whose token is on record, and one that a
+ * key thief backdated.
+ */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

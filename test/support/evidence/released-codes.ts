@@ -1,4 +1,4 @@
-/** The verifier's reason codes, on which users' programs depend. Add a new code here. A released code is never renamed. */
+/** Lists the verifier's reason codes, on which users' programs depend. Add a new code here. A released code is never renamed. */
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 

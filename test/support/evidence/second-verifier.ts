@@ -1,4 +1,4 @@
-/** The Python programs of test/second-verifier, all run by one process (./second-verifier.py). */
+/** Runs the Python programs of test/second-verifier, all in one process (./second-verifier.py). */
 
 import { spawn, spawnSync, type ChildProcessByStdio } from 'node:child_process';
 import { join } from 'node:path';

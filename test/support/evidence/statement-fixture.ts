@@ -1,4 +1,4 @@
-/** A consistent statement of node n1 in the cluster of the genesis fixture, for tests to modify. */
+/** Holds a consistent audit certificate statement of node n1 in the cluster of ./genesis-fixture.ts, for tests to modify. */
 
 import { durNs, taiNs } from '#base/time/types.js';
 import { sha256 } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** Fuzz targets for every parser of the clock that reads foreign input: datagrams, TLS responses, files. */
+/** Defines fuzz targets for every parser of the clock that reads foreign input: datagrams, TLS responses, files. */
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Fuzz targets for the file parsers of `taactl check`. Every input must get a row in the result, and only the bytes that were stamped may get a Yes. */
+/**
+ * Defines fuzz targets for the file parsers of `taactl check`. Every input must get a row in the result, and only the bytes that were
+ * stamped may get a Yes.
+ */
 
 import { readSignedData } from '#verifier/documents/signatures/signed-data.js';
 import { replaced, rowsOf, sample } from '../verifier/documents/documents.js';

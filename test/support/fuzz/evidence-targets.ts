@@ -1,4 +1,4 @@
-/** Fuzz targets for the parsers of evidence about a moment, which anybody may hand to a court: brackets and time-stamp tokens. */
+/** Defines fuzz targets for the parsers of evidence about a moment, which anybody may hand to a court: brackets and time-stamp tokens. */
 
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';

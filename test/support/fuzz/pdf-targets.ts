@@ -1,5 +1,5 @@
 /**
- * Fuzz targets for the parser of PDF revisions. Any change that is appended after a time-stamp must get a verdict, and no damage may let a
+ * Defines fuzz targets for the parser of PDF revisions. Any change that is appended after a time-stamp must get a verdict, and no damage may let a
  * changed amount in the document pass.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The fuzzing loop, and the type of its targets: a parser, valid inputs to start from, and a property of every outcome. Inputs come from a
+ * Holds the fuzzing loop, and the type of its targets: a parser, valid inputs to start from, and a property of every outcome. Inputs come from a
  * seed: the same seed gives the same inputs, and an input that breaks something is printed so that it can be replayed.
  */
 

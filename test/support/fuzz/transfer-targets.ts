@@ -1,4 +1,4 @@
-/** Fuzz targets for the parsers of the files that time laboratories publish: CGGTTS and BIPM Circular T. */
+/** Defines fuzz targets for the parsers of the files that time laboratories publish: CGGTTS and BIPM Circular T. */
 
 import { CommonViewFiles } from '#state-machine/common-view-files.js';
 import { parseCggtts } from '#base/time/cggtts.js';

@@ -1,5 +1,5 @@
 /**
- * A real cluster whose log a test lengthens, to measure later reads of a few fixed items: a TSA that has left, its token and its
+ * Starts a real cluster whose log a test lengthens, to measure later reads of a few fixed items: a TSA that has left, its token and its
  * certificate, a document, and an incident. Filler records stand for the audits of all other TSAs.
  */
 

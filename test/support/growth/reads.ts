@@ -1,5 +1,5 @@
 /**
- * Every way in which people read from a cluster, for test/slow/cluster/commands/read-costs.test.ts. A new command or route of the console
+ * Lists every way in which people read from a cluster, for test/slow/cluster/commands/read-costs.test.ts. A new command or route of the console
  * needs a line here, unless it is an order or works offline. ./growing-log.ts replaces the `$WORDS`.
  */
 

@@ -1,4 +1,4 @@
-/** Clients that append to and read one log through one node each, one operation at a time, and record what they saw. */
+/** Runs clients that append to and read one log through one node each, one operation at a time, and record what they saw. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientDuplexStream } from '@grpc/grpc-js';

@@ -1,4 +1,4 @@
-/** The PKCS#11 libraries that tests compile from the C files of this folder. Each function returns the path of its library. */
+/** Compiles PKCS#11 libraries for tests from the C files of this folder. Each function returns the path of its library. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';

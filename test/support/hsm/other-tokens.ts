@@ -1,4 +1,4 @@
-/** A PKCS#11 token of NSS and one of a simulated TPM, each made in a directory by the commands of docs/reference/hsm.md. */
+/** Creates a PKCS#11 token of NSS and one of a simulated TPM, each made in a directory by the commands of docs/reference/hsm.md. */
 
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

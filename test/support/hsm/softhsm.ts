@@ -1,4 +1,4 @@
-/** SoftHSM2 tokens in a temporary directory, for tests and benchmarks. */
+/** Creates SoftHSM2 tokens in a temporary directory, for tests and benchmarks. */
 
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Each network client that a node's clock uses, with a test server that answers the client. */
+/** Lists each network client that a node's clock uses, with a test server that answers the client. */
 
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';

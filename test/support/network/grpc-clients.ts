@@ -1,4 +1,4 @@
-/** Each kind of gRPC client, with its default timers, a mock node behind real listeners, and a task to perform against that node. */
+/** Lists each kind of gRPC client, with its default timers, a mock node behind real listeners, and a task to perform against that node. */
 
 import { createPrivateKey } from 'node:crypto';
 import { PassThrough } from 'node:stream';

@@ -1,4 +1,4 @@
-/** A host name whose look-ups stay unanswered until the test lets them end. For serial tests only. */
+/** Provides a host name whose look-ups stay unanswered until the test lets them end. For serial tests only. */
 
 import { promises as dns } from 'node:dns';
 import { mock } from 'node:test';

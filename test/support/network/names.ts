@@ -1,4 +1,4 @@
-/** Host names whose address a test can change. They replace the system's resolver for `net`, `dgram`, grpc-js and `dns.lookup`. */
+/** Provides host names whose address a test can change. They replace the system's resolver for `net`, `dgram`, grpc-js and `dns.lookup`. */
 
 import dns from 'node:dns';
 import { syncBuiltinESMExports } from 'node:module';

@@ -1,4 +1,4 @@
-/** A minimal NTS server (RFC 8915) for tests. A cookie is a random identifier of the session's keys, so no other server can use the cookie. */
+/** Implements a minimal NTS server (RFC 8915) for tests. A cookie is a random identifier of the session's keys, so no other server can use the cookie. */
 
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:tls';

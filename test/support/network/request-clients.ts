@@ -1,4 +1,4 @@
-/** Each HTTP and SMTP client of the product, with a server on loopback and a task to perform against that server. */
+/** Lists each HTTP and SMTP client of the product, with a server on loopback and a task to perform against that server. */
 
 import type { ExecutionContext } from 'ava';
 import { Upstream } from '#agent/upstream.js';

@@ -1,4 +1,4 @@
-/** A stored log whose leaves are in memory, for tests of the code that reads logs. */
+/** Provides a stored log whose leaves are in memory, for tests of the code that reads logs. */
 
 import { withoutIndex } from '#operations/auditor/scanning.js';
 import type { Log } from '#operations/cluster-client/log/log.js';

@@ -1,4 +1,7 @@
-/** The report on a month without a fault. The measurements are simulated; the state machine records them, and the report is derived as usual. */
+/**
+ * Generates the monthly report on a month without a fault, for the manual's pictures. The measurements are simulated; the state machine
+ * records them, and the report is derived as usual.
+ */
 
 import type { Language } from '#base/language.js';
 import { MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** A file on a mount that hangs or is slow, imitated by a named pipe. */
+/** Imitates a file on a mount that hangs or is slow, by a named pipe. */
 
 import { execFileSync } from 'node:child_process';
 import { closeSync, linkSync, openSync, renameSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A file watcher that polls only when the test says so. It has its own queue of file reads, because test files share a process. */
+/** Provides a file watcher that polls only when the test says so. It has its own queue of file reads, because test files share a process. */
 
 import type { ExecutionContext } from 'ava';
 import { HOUR_MS } from '#base/time/types.js';

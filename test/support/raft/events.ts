@@ -1,4 +1,4 @@
-/** Virtual time: a queue of tasks ordered by instant, then by arrival. The same seed gives the same order. */
+/** Implements virtual time for the Raft simulations: a queue of tasks ordered by instant, then by arrival. The same seed gives the same order. */
 
 interface Scheduled {
   readonly at: number;

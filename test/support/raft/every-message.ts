@@ -1,4 +1,4 @@
-/** An example of each kind of message between nodes, with small and with large numbers. The golden file holds the same messages. */
+/** Holds an example of each kind of Raft message between nodes, with small and with large numbers. The golden file holds the same messages. */
 
 import { clusterTag, type Sender } from '#raft/codec.js';
 import type { Message } from '#raft/core/messages.js';

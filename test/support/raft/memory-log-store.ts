@@ -1,5 +1,5 @@
 /**
- * A `RaftLogStore` in memory, for tests and the simulator. It keeps what a disk keeps (the durable image) apart from
+ * Implements a `RaftLogStore` in memory, for tests and the simulator. It keeps what a disk keeps (the durable image) apart from
  * what has only been written, so that a crash can lose exactly the writes whose sync has not completed.
  */
 

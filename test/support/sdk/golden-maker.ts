@@ -1,4 +1,4 @@
-/** The program that made the SDK's golden report and its receipt. Its keys are random, so it refuses to replace existing files. */
+/** Generates the SDK's golden monthly report and its receipt. The keys are random, so the program refuses to replace existing files. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * Nodes on real listeners with real TLS, whose sessions are scripted but whose certificates and receipts are genuine: signed by the issuing
+ * Starts nodes on real listeners with real TLS, whose sessions are scripted but whose certificates and receipts are genuine: signed by the issuing
  * keys of a genesis, in a tree, under a checkpoint that a majority of the nodes has cosigned.
  */
 

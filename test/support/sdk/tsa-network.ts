@@ -1,4 +1,4 @@
-/** The network of one TSA: a proxy on its path to each node, which a test can slow down or cut. */
+/** Imitates the network of one TSA: a proxy on its path to each node, which a test can slow down or cut. */
 
 import { LinkProxy } from '#lab/link-proxy.js';
 import type { ConnectOptions } from '#sdk/index.js';

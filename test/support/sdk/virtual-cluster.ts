@@ -1,5 +1,5 @@
 /**
- * A scripted cluster and an SDK client in virtual time, with the faults that a test asks for. The client is the production state machine,
+ * Runs a scripted cluster and an SDK client in virtual time, with the faults that a test asks for. The client is the production state machine,
  * and this simulation only carries out its effects.
  */
 

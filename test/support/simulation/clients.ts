@@ -1,4 +1,4 @@
-/** The clients of a simulated world: TSAs with their sessions, clients that append or read, and the registration of the TSAs. */
+/** Runs the clients of a simulated cluster: TSAs with their sessions, clients that append or read, and the registration of the TSAs. */
 import type { CommandResult } from '#node/core/proposing/proposals.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { OutcomeMessage, SessionResponse } from '#platform/wire/messages.js';

@@ -1,7 +1,7 @@
 /**
  * `npm run mutants`: plants each known bug in a copy of the build, runs the simulator from five starting seeds (bases), and notes in
- * docs/internals/testing.md after how many seeds the bug was caught: `E3 (7)`. `npm run mutants -- E1 L4` hunts only those. `--most N`
- * gives up a base after N seeds.
+ * docs/internals/testing.md after how many seeds the bug was caught. For example, `E3 (7)` means that the bug with the id E3 needed a
+ * median of 7 seeds. `npm run mutants -- E1 L4` hunts only the bugs E1 and L4. `--most N` gives up a base after N seeds.
  */
 import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * Known bugs of other systems, planted in copies of the compiled program: each replaces one expression. The product has no switch for any
+ * Lists known bugs of other systems, to be planted in copies of the compiled program: each replaces one expression. The product has no switch for any
  * of them. The simulator must catch each of `mutants`; docs/internals/testing.md says how soon.
  *
  * Ids name the pitfall: E elections, L log and durability, M membership, R reads, C clients; O what is our own; K controls.

@@ -1,5 +1,5 @@
 /**
- * Three whole simulated nodes, for tests of an outage of the reference, to which they have a short network path. Their clocks obey the
+ * Simulates three whole nodes, for tests of an outage of the reference, to which they have a short network path. Their clocks obey the
  * policy, and write the same records as in production.
  */
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

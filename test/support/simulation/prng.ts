@@ -1,5 +1,5 @@
 /**
- * The one source of chance in a simulated world: the same seed gives the same draws. The generator is xoshiro128** 1.1 of David Blackman
+ * Generates all random numbers of a cluster simulation: the same seed gives the same draws. The generator is xoshiro128** 1.1 of David Blackman
  * and Sebastiano Vigna, which is in the public domain.
  */
 export class Prng {

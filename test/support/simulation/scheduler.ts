@@ -1,5 +1,5 @@
 /**
- * The simulator's true time and its queue of future events. Events at one instant run in the order they were set.
+ * Keeps the simulator's true time and its queue of future events. Events at one instant run in the order they were set.
  *
  * Instants and durations are numbers of nanoseconds: a world lasts seconds, and whole numbers are exact for 104 days.
  */

@@ -1,4 +1,4 @@
-/** Durations of simulated time as numbers of nanoseconds, and the instant at which every simulation begins. */
+/** Defines durations of simulated time as numbers of nanoseconds, and the instant at which every simulation begins. */
 export const US = 1_000;
 export const MS = 1_000_000;
 export const S = 1_000_000_000;

@@ -1,4 +1,4 @@
-/** The commands that produce the golden files of records about the TAA's clocks: leap seconds, and facts about a clock that became known later. */
+/** Holds the commands that produce the golden files of records about the TAA's clocks: leap seconds, and facts about a clock that became known later. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { CommonViewFiles } from '#state-machine/common-view-files.js';

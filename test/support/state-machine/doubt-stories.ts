@@ -1,4 +1,4 @@
-/** Commands that tests about doubts share. */
+/** Builds the node command that reports a change of a clock's state, which the tests about doubts share. */
 
 import type { Command } from '#state-machine/commands/commands.js';
 import { taiNs, type ClockState } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** The commands with which a node reports an outage of its reference. Times are those of the cluster unless they are given. */
+/** Builds the commands with which a node reports an outage of its reference. Times that a test does not give are the cluster time. */
 
 import type { Command } from '#state-machine/commands/commands.js';
 import { durNs, taiNs, type ClockState } from '#base/time/types.js';

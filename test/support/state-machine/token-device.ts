@@ -1,4 +1,4 @@
-/** A TSA that is audited by token, on a state machine with real keys. Its tokens are real, and its clock is whatever a test says. */
+/** Simulates a TSA that is audited by token, on a state machine with real keys. Its tokens are real, and its clock is whatever a test says. */
 
 import type { MeasurementFacts } from '#state-machine/model.js';
 import type { Order } from '#state-machine/orders/index.js';

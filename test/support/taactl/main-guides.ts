@@ -1,4 +1,4 @@
-/** The guides that most readers meet first, below docs/guides and docs/ja. Their wording and their samples follow the strictest rules. */
+/** Lists the guides that most readers meet first, below docs/guides and docs/ja. Their wording and their samples follow the strictest rules. */
 export const mainGuides = [
   'concepts.md',
   'tutorial.md',

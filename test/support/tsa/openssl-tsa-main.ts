@@ -1,5 +1,5 @@
 /**
- * `openssl ts -reply` behind HTTP on loopback. It runs in the folder of a unit, prints its port, and ends when its standard input is
+ * Serves `openssl ts -reply` behind HTTP on loopback. It runs in the folder of a unit, prints its port, and ends when its standard input is
  * closed. It is a process of its own, so that it answers while a test waits for a shell.
  */
 

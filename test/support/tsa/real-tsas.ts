@@ -1,4 +1,4 @@
-/** RFC 3161 servers that contain none of this project's code: `openssl ts` and BouncyCastle, each in a process on loopback. */
+/** Starts RFC 3161 servers that contain none of this project's code: `openssl ts` and BouncyCastle, each in a process on loopback. */
 
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

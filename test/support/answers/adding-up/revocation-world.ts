@@ -1,4 +1,7 @@
-/** An audited unit below a CA and a root, the genuine files of that CA, and the files that a forger makes in its name. OpenSSL is the CA. */
+/**
+ * Builds an audited unit below a CA and a root, the genuine revocation files of that CA, and the files that a forger makes in the CA's
+ * name. OpenSSL is the CA.
+ */
 
 import { createHash } from 'node:crypto';
 import { p256 } from '@noble/curves/nist.js';

@@ -1,4 +1,7 @@
-/** A test TSA in the log of one TAA, with the evidence files that this TAA gives out. Two instances with the same unit model a TSA that two TAAs audit. */
+/**
+ * Builds a test TSA in the log of one TAA, with the evidence files that this TAA gives out. Two instances with the same unit model a TSA
+ * that two TAAs audit.
+ */
 
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';

@@ -1,5 +1,5 @@
 /**
- * Scenarios of one TSA with two TAAs, and the genuine evidence files that the sender of a document can have collected in them. Each
+ * Holds scenarios of one TSA with two TAAs, and the genuine evidence files that the sender of a document can have collected in them. Each
  * scenario states the truth about its tokens from its own events, and asks no code of the product.
  */
 

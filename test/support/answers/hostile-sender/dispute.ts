@@ -1,4 +1,7 @@
-/** The type `Dispute`: one token, and the evidence that its sender and its recipient each hold. ./worlds.ts and ./histories.ts generate disputes. */
+/**
+ * Defines the type `Dispute`: one token, and the evidence that its sender and its recipient each hold. ./worlds.ts and ./histories.ts
+ * generate disputes.
+ */
 
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { encodeProofFile } from '#verifier/index.js';

@@ -1,5 +1,5 @@
 /**
- * Planted bugs by which one verifying interface sorts or merges files differently from the other interfaces. The check in ./check.ts must
+ * Lists planted bugs by which one verifying interface sorts or merges files differently from the other interfaces. The check in ./check.ts must
  * find each bug.
  */
 

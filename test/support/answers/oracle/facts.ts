@@ -1,4 +1,4 @@
-/** The types that describe what truly happened in a simulation, for the test oracle. Nothing in this folder runs code of the product. */
+/** Defines the types that describe what truly happened in a simulation, for the test oracle. Nothing in this folder runs code of the product. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { S } from '../../simulation/units.js';

@@ -1,4 +1,4 @@
-/** Simulated changes that an honest TSA makes by the guides, such as replacing its unit. No such change should cost a token its Yes. */
+/** Simulates changes that an honest TSA makes by the guides, such as replacing its unit. No such change should cost a token its Yes. */
 
 import { S } from '../../simulation/units.js';
 import type { Change } from '../description.js';

@@ -1,4 +1,4 @@
-/** Simulated faults in which the clock of a TSA, the clock of a node or the reference goes wrong. */
+/** Simulates faults in which the clock of a TSA, the clock of a node or the reference goes wrong. */
 
 import { CommonViewFiles } from '#state-machine/common-view-files.js';
 import { bytesOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** The table of accidents and attacks that a simulation can contain. Any of them can overlap in time, unless they need the same subject. */
+/** Holds the table of accidents and attacks that a simulation can contain. Any of them can overlap in time, unless they need the same subject. */
 
 import type { Fault } from '../description.js';
 import type { Story } from '../timeline.js';

@@ -1,4 +1,4 @@
-/** The main script of every simulation: the TSA joins and issues while changes and faults happen, and evidence is fetched days later. */
+/** Holds the main script of every simulation: the TSA joins and issues while changes and faults happen, and evidence is fetched days later. */
 
 import { S } from '../../simulation/units.js';
 import { changes } from './changes.js';

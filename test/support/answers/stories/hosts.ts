@@ -1,4 +1,4 @@
-/** Simulated accidents of a TSA's host: the host is paused, boots or joins with a wrong clock, is on a slow link, or has a cache. */
+/** Simulates accidents of a TSA's host: the host is paused, boots or joins with a wrong clock, is on a slow link, or has a cache. */
 
 import { MS, S } from '../../simulation/units.js';
 import type { Host } from '../host.js';

@@ -1,4 +1,4 @@
-/** Simulated events in which a host joins or replaces another host with the same key, and people correct the period of a doubt about a wrong clock. */
+/** Simulates events in which a host joins or replaces another host with the same key, and people correct the period of a doubt about a wrong clock. */
 
 import { taiNs } from '#base/time/types.js';
 import { S } from '../../simulation/units.js';

@@ -1,4 +1,4 @@
-/** Simulated events that keep a TSA from being audited: failures of its network, its hosts or the nodes, and people's orders. */
+/** Simulates events that keep a TSA from being audited: failures of its network, its hosts or the nodes, and people's orders. */
 
 import { bytesOf } from '#base/bytes.js';
 import { MS, S } from '../../simulation/units.js';

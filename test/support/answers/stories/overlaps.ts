@@ -1,4 +1,4 @@
-/** Simulated events that begin together with the first fault of a simulation, and so overlap that fault. */
+/** Simulates events that begin together with the first fault of a simulation, and so overlap that fault. */
 
 import { MS, S } from '../../simulation/units.js';
 import type { Overlap } from '../description.js';

@@ -1,4 +1,4 @@
-/** Simulated events in which a device uses or claims a time-stamping unit that is not valid for that device. */
+/** Simulates events in which a device uses or claims a time-stamping unit that is not valid for that device. */
 
 import { S } from '../../simulation/units.js';
 import { Host } from '../host.js';

@@ -1,4 +1,4 @@
-/** Simulated attempts of a dishonest node or TSA to take the Yes away from old, sound tokens. */
+/** Simulates attempts of a dishonest node or TSA to take the Yes away from old, sound tokens. */
 
 import { taiNs } from '#base/time/types.js';
 import { MS, S } from '../../simulation/units.js';

@@ -1,4 +1,4 @@
-/** Builds a minimal answer to an NTP request, for tests of the kernel's time stamps on packets. */
+/** Builds a minimal response to an NTP request, for tests of the kernel's time stamps on packets. */
 
 /** The answer returns the request's nonce. Its last 16 bytes are free for the test. */
 export function echoOf(request: Buffer): Buffer {

@@ -1,5 +1,5 @@
 /**
- * The server of ./two-namespaces.ts, in a network namespace of its own. Each answer ends with the monotonic instant at which the server
+ * Runs the server of ./two-namespaces.ts, in a network namespace of its own. Each response ends with the monotonic instant at which the server
  * had the request, which is the same clock in both namespaces. A request with a 1 in its second byte is lost.
  */
 

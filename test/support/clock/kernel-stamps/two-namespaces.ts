@@ -1,6 +1,6 @@
 /**
  * `node --expose-gc two-namespaces.js EXCHANGES`, as root of a new network namespace: asks ./far-server.ts over a veth pair, with the
- * kernel's time stamps, and prints a `Findings` as JSON.
+ * kernel's time stamps, and prints the measured results (`Findings`) as JSON.
  */
 
 import { execFileSync, spawn } from 'node:child_process';

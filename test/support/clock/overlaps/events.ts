@@ -1,5 +1,5 @@
 /**
- * The faults that the simulations of overlapping clock faults combine. An event only starts its fault and returns, so the next event
+ * Lists the faults that the simulations of overlapping clock faults combine. An event only starts its fault and returns, so the next event
  * overlaps that fault.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The ordinary events that can happen to simulated clocks, each with the loss of service that it excuses. A *condition* lasts, and overlaps
+ * Lists the ordinary events that can happen to simulated clocks, each with the loss of service that it excuses. A *condition* lasts, and overlaps
  * everything else. *Episodes* follow each other. A seed draws one event alone, or several together.
  */
 

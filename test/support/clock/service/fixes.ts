@@ -1,4 +1,7 @@
-/** Mutants that each remove one rule that keeps a clock in service from a copy of the build, with the fault that the simulations must then find. */
+/**
+ * Lists planted bugs (mutants) for a copy of the build. Each removes one rule that keeps a clock in service, and names the fault that the
+ * simulations must then find.
+ */
 
 import type { Alteration } from '../../cluster/builds/altered-build.js';
 import type { EventName } from './events.js';

@@ -1,4 +1,4 @@
-/** The code replacements that tests of real processes make in their [copy of the build](altered-build.ts). */
+/** Lists the code replacements that tests of real processes make in their [copy of the build](altered-build.ts). */
 
 import type { Alteration } from './altered-build.js';
 

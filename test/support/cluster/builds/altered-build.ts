@@ -1,5 +1,5 @@
 /**
- * Altered builds for tests: a copy of the compiled program in which given expressions are replaced. Nothing that ships has a switch for
+ * Makes an altered build for tests: a copy of the compiled program in which given expressions are replaced. Nothing that ships has a switch for
  * this. It is an error if the text to replace is not found, so that an alteration cannot silently stop having an effect. Export each
  * alteration from a file in test/support, such as alterations.ts. A quick test then notices when it no longer fits.
  */

@@ -1,5 +1,5 @@
 /**
- * The environment for running npm in tests. It restores the machine's extra CA certificates, which scripts/test.js hides from the programs
+ * Provides the environment for running npm in tests. It restores the machine's extra CA certificates, which scripts/test.js hides from the programs
  * under test, because npm may need them to reach its registry.
  */
 

@@ -1,4 +1,4 @@
-/** The program that wrote the golden evidence file and its index. It never replaces an existing file. */
+/** Writes the golden evidence file and the index file of its published folder. It never replaces an existing file. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { generateKey } from '#platform/pki/signer.js';

@@ -1,6 +1,6 @@
 /**
- * Makes the golden files about members that hold signatures: `node dist/test/support/evidence/golden/members-golden-maker.js DIR`. Run once
- * for each version of a format; what was published is never made again.
+ * Makes the golden files with signatures that concern the cluster's members: `node
+ * dist/test/support/evidence/golden/members-golden-maker.js DIR`. Run once for each version of a format; what was published is never made again.
  */
 
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The program that wrote the golden proof file, list file and evidence file of a recording unit. It never replaces an existing file. */
+/** Writes the golden proof file, list file and evidence file of a recording unit. It never replaces an existing file. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { encodeProofFile } from '#verifier/index.js';

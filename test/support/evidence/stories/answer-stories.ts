@@ -1,4 +1,4 @@
-/** A test TSA with a token that all evidence supports, and later discoveries that can put the token in doubt, such as stolen keys. */
+/** Builds a test TSA with a token that all evidence supports, and later discoveries that can put the token in doubt, such as stolen keys. */
 
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';

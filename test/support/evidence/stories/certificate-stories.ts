@@ -1,4 +1,4 @@
-/** Test certificates with their receipts, each with the result that verifiers must give. Some are honest, and some are forged with stolen keys. */
+/** Builds audit certificates with their receipts, each with the result that verifiers must give. Some are honest, and some are forged with stolen keys. */
 
 import { encode } from '#base/cbor.js';
 import { trustOfGenesis, type BundleRefusalCode } from '#evidence/certificate/bundle.js';

@@ -1,4 +1,4 @@
-/** One scenario of a time-stamp for each cause of the answers No, In doubt and Not shown, with the details that the answer must give. */
+/** Holds one scenario of a time-stamp for each cause of the answers No, In doubt and Not shown, with the details that the answer must give. */
 
 import { bytesOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';

@@ -1,5 +1,5 @@
 /**
- * Scenarios in which restrictions on a device, such as stops, are recorded while cluster time is frozen. Times are seconds from the token's
+ * Holds scenarios in which restrictions on a device, such as stops, are recorded while cluster time is frozen. Times are seconds from the token's
  * `genTime`, whose accuracy is 2 s.
  */
 

@@ -1,4 +1,7 @@
-/** A scenario of hosts that are audited by token every ten seconds, and that share a unit or hand it on. Times are seconds since the first audit. */
+/**
+ * Builds a scenario of hosts that are audited by token every ten seconds, and that share a unit or hand it on. Times are seconds since
+ * the first audit.
+ */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';

@@ -1,5 +1,5 @@
 /**
- * Scenarios with confirmed tokens from just after the end of a month, when a leap second is possible. The evidence has no audit of the new
+ * Holds scenarios with confirmed tokens from just after the end of a month, when a leap second is possible. The evidence has no audit of the new
  * month. Two verifiers are tested with these scenarios.
  */
 

@@ -1,4 +1,4 @@
-/** Tokens of one minute that are all on record, with the evidence that gives each of them a Yes. */
+/** Generates tokens of one minute that are all on record, with the evidence that gives each of them a Yes. */
 
 import { hexOf } from '#base/bytes.js';
 import { readTimeStampToken, tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';

@@ -1,5 +1,5 @@
 /**
- * Scenarios in which evidence was fetched while a TSA was forbidden to issue, each with the answer that a later token must get from that
+ * Holds scenarios in which evidence was fetched while a TSA was forbidden to issue, each with the answer that a later token must get from that
  * evidence. They test the TypeScript and Python verifiers.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Scenarios in which a copy of the log has diverged from the original, and scenarios about the dates that anchors prove. They test the
+ * Holds scenarios in which a copy of the log has diverged from the original, and scenarios about the dates that anchors prove. They test the
  * TypeScript and Python verifiers.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Scenarios in which a verifier gets genuine brackets of other moments beside the token's own bracket, each with the answer that the token
+ * Holds scenarios in which a verifier gets genuine brackets of other moments beside the token's own bracket, each with the answer that the token
  * must get. They test the TypeScript and Python verifiers.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Scenarios in which a token is recorded late, with the outages and other events between its issue and its record. Times are seconds from
+ * Holds scenarios in which a token is recorded late, with the outages and other events between its issue and its record. Times are seconds from
  * the token's `genTime`.
  */
 

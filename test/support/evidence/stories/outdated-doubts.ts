@@ -1,5 +1,5 @@
 /**
- * A scenario in which a doubts file becomes outdated. The file has the open doubt of a failed audit. The next audit passes, the cluster is
+ * Builds a scenario in which a doubts file becomes outdated. The file has the open doubt of a failed audit. The next audit passes, the cluster is
  * recovered, and the TSA then stamps a document.
  */
 

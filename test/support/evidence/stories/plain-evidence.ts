@@ -1,5 +1,5 @@
 /**
- * Evidence about one device as plain facts, without signatures and proofs, for table-driven tests that change one fact at a time. Times are
+ * Builds evidence about one device as plain facts, without signatures and proofs, for table-driven tests that change one fact at a time. Times are
  * seconds from a token's `genTime`. Audit number n has the leaf 100 n, and a lease lasts 180 s.
  */
 

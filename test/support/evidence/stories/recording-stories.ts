@@ -1,5 +1,5 @@
 /**
- * Scenarios for the two things that state machine version 9 adds to the answer about a token: the basis, and the record that a recording
+ * Holds scenarios for the two things that state machine version 9 adds to the answer about a token: the basis, and the record that a recording
  * unit's token needs.
  */
 

@@ -1,4 +1,4 @@
-/** Scenarios of a TSA that is audited by token every minute: the events between two of its audits, and the evidence about that period. */
+/** Holds scenarios of a TSA that is audited by token every minute: the events between two of its audits, and the evidence about that period. */
 
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { spkiOf } from '#platform/pki/signer.js';

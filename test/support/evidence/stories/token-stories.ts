@@ -1,5 +1,5 @@
 /**
- * Scenarios of the events around a token at state machine version 8, each with the answer that the token must get. Three verifiers are
+ * Holds scenarios of the events around a token at state machine version 8, each with the answer that the token must get. Three verifiers are
  * tested with them.
  */
 

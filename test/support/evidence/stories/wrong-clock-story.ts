@@ -1,4 +1,4 @@
-/** A TSA that is audited by token every ten seconds, and whose clock goes wrong. */
+/** Simulates a TSA that is audited by token every ten seconds, and whose clock goes wrong. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { RecordChecks } from '#operations/auditor/checks/record-checks.js';

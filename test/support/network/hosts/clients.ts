@@ -1,4 +1,4 @@
-/** The network clients that test/support/network defines, each with a server at the test host's real address, and `taactl` as a separate process. */
+/** Lists the network clients that test/support/network defines, each with a server at the test host's real address, and `taactl` as a separate process. */
 
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

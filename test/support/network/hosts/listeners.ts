@@ -1,4 +1,4 @@
-/** Each network listener of a node and an agent. A test starts the listener on a host name, and expects to reach it at the host's real address. */
+/** Lists each network listener of a node and an agent. A test starts the listener on a host name, and expects to reach it at the host's real address. */
 
 import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';

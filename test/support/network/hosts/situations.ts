@@ -1,5 +1,5 @@
 /**
- * The ways in which the names of ordinary hosts resolve, as the cases of test/medium/network/hosts.test.ts. All addresses are in a private
+ * Lists the ways in which the names of ordinary hosts resolve, as the cases of test/medium/network/hosts.test.ts. All addresses are in a private
  * network namespace.
  */
 

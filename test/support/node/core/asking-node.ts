@@ -1,4 +1,4 @@
-/** Simulates a node that fetches missing data, such as a Raft snapshot, on virtual time. The test scripts the answers of the node's peers. */
+/** Simulates a node that fetches missing data, such as a Raft snapshot, on virtual time. The test scripts the responses of the node's peers. */
 
 import { Ledger } from '#audit/ledger.js';
 import { MemoryLedgerStore } from '../../audit/memory-ledger-store.js';

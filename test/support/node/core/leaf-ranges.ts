@@ -1,4 +1,4 @@
-/** Leaves in memory, read as a node reads its ledger. */
+/** Serves audit log leaves from memory, through the interface (`LeafRanges`) by which a node reads its ledger. */
 
 import { LedgerError } from '#audit/errors.js';
 import type { LeafRanges } from '#node/core/sessions/notice-times.js';

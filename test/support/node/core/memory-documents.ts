@@ -1,5 +1,5 @@
 /**
- * A document store in memory that behaves like the real store (test/medium/node/store/documents.test.ts). It can imitate a full disk and
+ * Implements a document store in memory that behaves like the real store (test/medium/node/store/documents.test.ts). It can imitate a full disk and
  * damaged documents.
  */
 

@@ -1,4 +1,4 @@
-/** TLS certificates for nodes of a laboratory cluster, as the cluster's CA would issue them at a renewal. */
+/** Issues TLS certificates for nodes of a laboratory cluster, as the cluster's CA would at a renewal. */
 
 import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';

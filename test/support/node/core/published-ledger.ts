@@ -1,4 +1,4 @@
-/** The complete ledger of a test node, whose state a published checkpoint proves. It also answers the requests of nodes that are catching up. */
+/** Builds the complete ledger of a test node, whose state a published checkpoint proves. It also answers the requests of nodes that are catching up. */
 
 import type { RecordedState } from '#audit/kept-snapshot.js';
 import { Ledger } from '#audit/ledger.js';

@@ -1,4 +1,4 @@
-/** Three whole nodes on virtual time, with disks that lose unsynced writes. A test drives them step by step, unlike the seeded simulator. */
+/** Simulates three whole nodes on virtual time, with disks that lose unsynced writes. A test drives them step by step, unlike the seeded simulator. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { NodeCore } from '#node/core/node.js';

@@ -1,4 +1,4 @@
-/** A test node with some data of every kind, and a backup of that node, for tests that then damage, extend or restore the backup. */
+/** Builds a test node with some data of every kind, and a backup of that node, for tests that then damage, extend or restore the backup. */
 
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

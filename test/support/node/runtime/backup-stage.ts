@@ -1,4 +1,7 @@
-/** A data directory for backup tests, without a node process. The test writes to the open directory step by step, as a node would, with real keys. */
+/**
+ * Builds a data directory for backup tests, without a node process. The test writes to the open directory step by step, as a node would,
+ * with real keys.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * A test site with its three safeguards: the local backup, the off-site backup with the real restic, and the safe (the copy of the keys).
+ * Builds a test site with its three safeguards: the local backup, the off-site backup with the real restic, and the safe (the copy of the keys).
  * Only systemd is stubbed.
  */
 

@@ -1,5 +1,5 @@
 /**
- * A real mail server on loopback: Exim, with files of its own, that keeps letters in the folder `mail`. It listens on one port and
+ * Starts a real mail server on loopback: Exim, with its own configuration, which keeps e-mails in the folder `mail`. It listens on one port and
  * delivers nothing to any other machine.
  */
 

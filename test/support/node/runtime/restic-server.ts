@@ -1,4 +1,4 @@
-/** Storage at another site: serves a directory by restic's REST protocol on loopback. restic can also open the directory itself. */
+/** Imitates off-site backup storage: serves a directory by restic's REST protocol on loopback. restic can also open the directory itself. */
 
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';

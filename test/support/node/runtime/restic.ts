@@ -1,4 +1,4 @@
-/** The real restic, with a repository in a directory. */
+/** Creates a backup repository in a directory for the real restic, and says whether restic is installed. */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';

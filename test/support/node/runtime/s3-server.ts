@@ -1,4 +1,4 @@
-/** SeaweedFS as an S3 server on loopback, with TLS, signatures and policies. It has the bucket `taa-osaka`. */
+/** Runs SeaweedFS as an S3 server on loopback, with TLS, signatures and policies. It has the bucket `taa-osaka`. */
 
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,5 +1,5 @@
 /**
- * OpenSSH's server on loopback. Each connection gets an `sshd -i` without privileges, so that the test controls the connection between
+ * Runs OpenSSH's server for SFTP on loopback. Each connection gets an `sshd -i` without privileges, so that the test controls the connection between
  * client and server.
  */
 

@@ -1,4 +1,4 @@
-/** Counts what a task reads, and what a directory holds. */
+/** Counts the bytes that a task reads, and the files and bytes in a directory. */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A Raft log with its guard file, over a storage engine that a test can make fail. */
+/** Builds a Raft log with its guard file, over a storage engine that a test can make fail. */
 
 import { join } from 'node:path';
 import type { RaftLogStore } from '#raft/storage.js';

@@ -1,4 +1,4 @@
-/** A stopped test node whose ledger has four bundles of leaves. Starting the node rebuilds the ledger if a test has damaged it. */
+/** Builds a stopped test node whose ledger has four bundles of leaves. Starting the node rebuilds the ledger if a test has damaged it. */
 
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';

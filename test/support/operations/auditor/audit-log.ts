@@ -1,7 +1,7 @@
 /**
- * Backups of a cluster that audits 100 TSAs every minute, for tests and `npm run bench -- verify`. The records come from the real state machine at
- * version 6, and every signature that a verifier can see is real. To save time, the state machine here checks no signature, and the
- * commands of the trimmed part of the consensus log are not signed.
+ * Generates backups of a cluster that audits 100 TSAs every minute, for tests and `npm run bench -- verify`. The records come from the
+ * real state machine at version 6, and every signature that a verifier can see is real. To save time, the state machine here checks no
+ * signature, and the commands of the trimmed part of the consensus log are not signed.
  */
 
 import { randomBytes } from 'node:crypto';

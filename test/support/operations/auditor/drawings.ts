@@ -1,4 +1,4 @@
-/** The input data of the golden clock plot and diagram. `node dist/test/support/operations/auditor/drawings.js DIR` writes the drawings. */
+/** Holds the input data of the golden clock plot and diagram. `node dist/test/support/operations/auditor/drawings.js DIR` writes the drawings. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

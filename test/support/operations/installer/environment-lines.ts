@@ -1,4 +1,7 @@
-/** Sample contents of a systemd `EnvironmentFile=`, each with the expected value of the variable V. test/sites checks them against the real systemd. */
+/**
+ * Holds sample contents of a systemd `EnvironmentFile=`, each with the expected value of the variable V. test/sites checks them against
+ * the real systemd.
+ */
 export const ENVIRONMENT_LINES: readonly (readonly [text: string, value: string | undefined])[] = [
   ['V=a b', 'a b'],
   ['  V \t= \ta b \t', 'a b'],

@@ -1,4 +1,7 @@
-/** The contents of test/fixtures/formats/safe/site.enc, which `encryptContents` wrote once. */
+/**
+ * Holds the passphrase and the plain contents of test/fixtures/formats/safe/site.enc, a golden encrypted copy of a node's keys that
+ * `encryptContents` wrote once.
+ */
 
 import type { SafeContents } from '#operations/installer/safe/format.js';
 

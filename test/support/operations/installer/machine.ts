@@ -1,4 +1,4 @@
-/** A fake of a site's machine in a directory, with a model of systemd and a virtual clock. The tests in test/sites use the real systemd. */
+/** Provides a fake of a site's machine in a directory, with a model of systemd and a virtual clock. The tests in test/sites use the real systemd. */
 
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Bugs to plant in the code that publishes evidence files, each with the fault that ./oracle.ts must report. */
+/** Lists bugs to plant in the code that publishes evidence files, each with the fault that ./oracle.ts must report. */
 
 import type { Alteration } from '../../cluster/builds/altered-build.js';
 

@@ -1,4 +1,4 @@
-/** New keys for tests, in a file or on a PKCS#11 token. */
+/** Generates new keys for tests, in a file or on a PKCS#11 token. */
 
 import { protectKey } from '#platform/pki/key-protection.js';
 import { writeSecretFile } from '#platform/pki/key-store.js';

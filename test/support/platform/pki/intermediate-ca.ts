@@ -1,4 +1,4 @@
-/** A server's certificate below an intermediate CA, and the certificates that people put into its chain file. */
+/** Creates a server's certificate below an intermediate CA, and the certificates that people put into its chain file. */
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { assembleSigned, certificateToBeSigned, encodeName } from '#platform/pki/certificate-encoding.js';

@@ -1,4 +1,4 @@
-/** TLS material of a throw-away cluster, for tests on real sockets. */
+/** Creates the TLS keys and certificates of a throw-away cluster, for tests on real sockets. */
 
 import { createRoot, openAuthority, type CertificateAuthority, type IssueRequest } from '#platform/pki/ca.js';
 import { encodePem } from '#platform/pki/pem.js';

@@ -1,4 +1,4 @@
-/** The contents of the golden files of the wire formats: the messages between nodes, and the data that a TSA signs and stores. */
+/** Holds the contents of the golden files of the wire formats: the messages between nodes, and the data that a TSA signs and stores. */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** A `HistoryBackend` for a fake node. It answers queries straight from all leaves, with the results that the history index's worker thread would give. */
+/**
+ * Implements a `HistoryBackend` for a fake node. It answers queries straight from all leaves, with the results that the history index's
+ * worker thread would give.
+ */
 
 import { forEachAudit } from '#reporting/history/past-audits.js';
 import { queryRecords } from '#reporting/history/past-records.js';

@@ -1,4 +1,4 @@
-/** Audit rows straight from leaves, without the history index. */
+/** Derives the history index's rows about audits straight from the log's leaves, without building that index. */
 
 import { recordOf } from '#evidence/log/audit-records.js';
 import { rowsOf, factIn, type AuditFact, type AuditRow } from '#reporting/history/audit-row.js';

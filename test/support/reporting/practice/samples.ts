@@ -1,4 +1,4 @@
-/** Sample data for tests of the TAA's practice statement: a filled-in text, and the settings of a cluster. */
+/** Holds sample data for tests of the TAA's practice statement: a filled-in text, and the settings of a cluster. */
 
 import { englishDraft } from '#reporting/practice/draft-en.js';
 import { japaneseDraft } from '#reporting/practice/draft-ja.js';

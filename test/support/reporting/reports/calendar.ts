@@ -1,5 +1,5 @@
 /**
- * A TAA that runs for months without a break, for tests of what a report says about ordinary events. Each running TSA is audited every six
+ * Simulates a TAA that runs for months without a break, for tests of how monthly reports show ordinary events. Each running TSA is audited every six
  * hours, and gets a lease of twelve hours.
  */
 

@@ -1,4 +1,4 @@
-/** Events that a monthly report must tell a subscriber about, such as a stolen unit, as steps that a test adds to the log of a month. */
+/** Holds events that a monthly report must tell a subscriber about, such as a stolen unit, as steps that a test adds to the log of a month. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { activeStaff } from '#state-machine/orders/release-held.js';

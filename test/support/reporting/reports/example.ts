@@ -1,4 +1,4 @@
-/** An example monthly report with an event of every kind, for two devices of one subscriber with awkward names. */
+/** Holds an example monthly report with an event of every kind, for two devices of one subscriber with awkward names. */
 
 import { createHash } from 'node:crypto';
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** A test log of the last hours of November, for monthly reports. With the default policy, an audit every minute gives a lease of three minutes. */
+/** Builds a test log of the last hours of November, for monthly reports. With the default policy, an audit every minute gives a lease of three minutes. */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { MonthLog } from './month-log.js';

@@ -1,4 +1,7 @@
-/** A log of real records, made by the state machine in virtual time. Instants are UTC labels. */
+/**
+ * Builds an audit log of real records for tests of monthly reports. The state machine makes the records in virtual time. Instants are
+ * given as UTC date-time strings.
+ */
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,4 +1,4 @@
-/** The pages of a report on a simulated month, as a reader sees them. */
+/** Renders the pages of the monthly report on a simulated month, as a subscriber sees them. */
 
 import type { Language } from '#base/language.js';
 import type { MonthlyReport } from '#reporting/reports/core/format.js';

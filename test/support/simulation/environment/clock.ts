@@ -1,8 +1,8 @@
 /**
- * Time in a simulated world: the true time, UTC(NICT) as it is served, and each host's oscillator, on which the production
+ * Models time in a cluster simulation: the true time, UTC(NICT) as it is served, and each host's oscillator, on which the production
  * clock (src/clock/core) runs: its estimators, bound and state machine, fed by NTP exchanges over a simulated path.
  *
- * Checked here at every reading: what the clock promises contains the truth (promise.ts says under which assumptions), and
+ * Checked here at every reading: the clock's stated interval contains the true time (promise.ts says under which assumptions), and
  * the served time does not go back.
  */
 import { boundAt } from '#clock/core/bound.js';

@@ -1,6 +1,6 @@
 /**
- * Signatures for simulated worlds: a keyed hash, a thousand times cheaper than ECDSA. The "public key" is the secret, so that
- * whoever verifies can recompute; nobody in a world forges.
+ * Provides stand-in signatures for cluster simulations: a keyed hash, a thousand times cheaper than ECDSA. The "public key" is the secret, so that
+ * whoever verifies can recompute; nobody in a simulation forges.
  */
 import type { StatementCodec } from '#state-machine/audits/statements.js';
 import { equalBytes } from '#base/bytes.js';

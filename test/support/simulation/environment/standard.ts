@@ -1,4 +1,4 @@
-/** A site's simulated frequency standard: a free-running clock whose own time is hours off. */
+/** Simulates a site's frequency standard: a free-running clock whose own time is hours off. */
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { Scheduler } from '../scheduler.js';
 import { S, WORLD_START_TAI } from '../units.js';

@@ -1,4 +1,4 @@
-/** Planted bugs by which a recovery would lift a restriction, such as a stop. Each names the invariant that must find the bug. */
+/** Lists planted bugs by which a recovery would lift a restriction, such as a stop. Each names the invariant that must find the bug. */
 import type { Mutant } from '../mutants.js';
 
 export interface RecoveryMutant extends Mutant {

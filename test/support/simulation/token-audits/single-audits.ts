@@ -1,4 +1,4 @@
-/** Audits by token without a cluster: the production measurement and verdict against a simulated TSA, on a clock that errs within its bound. */
+/** Runs audits by token without a cluster: the production measurement and verdict against a simulated TSA, on a clock that errs within its bound. */
 import type { Judgement, MeasurementFacts } from '#state-machine/model.js';
 import { judgeTokens } from '#state-machine/token-audits/verdict.js';
 import { TokenAuditRun, type TokenAuditResult } from '#node/core/token-audits/measurement.js';

@@ -1,5 +1,5 @@
 /**
- * Accepted commands of every kind, each with the history that makes it acceptable. Most come from the golden histories, which are replayed
+ * Holds accepted commands of every kind, each with the history that makes it acceptable. Most come from the golden histories, which are replayed
  * at their own version and at the newest. Every signature passes here, so that a changed command needs no key.
  */
 

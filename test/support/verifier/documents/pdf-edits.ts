@@ -1,4 +1,4 @@
-/** A sample PDF contract of two pages, and edits that a later revision can make to the contract, each with the expected verdict. */
+/** Holds a sample PDF contract of two pages, and edits that a later revision can make to the contract, each with the expected verdict. */
 
 import { bytesSource } from '#verifier/documents/source.js';
 import { revisionComparer, type LaterRevisions } from '#verifier/documents/pdf/revisions.js';

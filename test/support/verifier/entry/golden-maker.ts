@@ -1,5 +1,5 @@
 /**
- * The script that generated the samples in examples/intake, and prints their TAA's fingerprint and their date. The keys are random, so the
+ * Generates the samples in examples/intake, and prints their TAA's fingerprint and their date. The keys are random, so the
  * script refuses to overwrite existing samples.
  */
 

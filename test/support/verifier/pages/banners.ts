@@ -1,4 +1,7 @@
-/** The banner of a page that was opened from a disk, and the rule that every banner keeps. */
+/**
+ * Helpers for tests of the summary banner of verify.html. They model a page that was opened from a disk, and check that a banner has at
+ * most three sentences.
+ */
 
 import assert from 'node:assert/strict';
 import { languages } from '#base/language.js';

@@ -1,4 +1,7 @@
-/** Made the golden status with its genesis, once. Its keys are random, so it refuses to replace them. */
+/**
+ * Generates the golden file of the TAA's signed service status, with its genesis. The keys are random, so the program refuses to replace
+ * existing files.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { fixture } from '../../evidence/fixtures.js';

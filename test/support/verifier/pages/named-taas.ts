@@ -1,4 +1,4 @@
-/** The page as it answers a visitor who has typed the fingerprint of each genesis among the files. */
+/** Gets the answer of verify.html for some files, as if the visitor had typed the fingerprint of each genesis among those files. */
 
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual, type Bilingual, type Presentation } from '#evidence/messages/text.js';

@@ -1,4 +1,4 @@
-/** A cluster's genesis, and statuses that its people sign. */
+/** Builds a test cluster's genesis, and public service statuses that the cluster's staff sign. */
 
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';

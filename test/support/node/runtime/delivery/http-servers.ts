@@ -1,4 +1,4 @@
-/** HTTP servers on loopback: one that answers as the test says, and a proxy that tunnels to loopback only. */
+/** Starts HTTP servers on loopback: one that responds as the test says, and a proxy that tunnels to loopback only. */
 
 import { once } from 'node:events';
 import {

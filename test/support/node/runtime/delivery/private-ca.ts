@@ -1,4 +1,4 @@
-/** A private certificate authority, and TLS certificates for servers on loopback. */
+/** Creates a private certificate authority, and TLS certificates for servers on loopback. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

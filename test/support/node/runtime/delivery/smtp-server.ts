@@ -1,5 +1,5 @@
 /**
- * An SMTP server on loopback (RFC 5321) with STARTTLS, implicit TLS, PIPELINING, AUTH PLAIN and AUTH XOAUTH2. It keeps the messages that it
+ * Implements an SMTP server on loopback (RFC 5321) with STARTTLS, implicit TLS, PIPELINING, AUTH PLAIN and AUTH XOAUTH2. It keeps the messages that it
  * accepts. A test can replace the reply to any command, or hold it back.
  */
 
