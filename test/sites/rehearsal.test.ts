@@ -1,6 +1,6 @@
 /**
- * A new operator and a subscriber follow operator.md, backup.md, joining.md and agent.md on fresh machines, with the real packages, systemd,
- * sudo, chronyd, restic and OpenSSL. They later replace a site, lose every site, and recover on machines that differ
+ * Tests that a new operator and a subscriber can follow operator.md, backup.md, joining.md and agent.md on fresh machines, with the real
+ * packages, systemd, sudo, chronyd, restic and OpenSSL. They later replace a site, lose every site, and recover on machines that differ
  * (./support/differences.ts). Only the surroundings are the test's own:
  * ntp.nict.jp is on the router, and chronyd runs with -x, because all machines share the clock of the host.
  */

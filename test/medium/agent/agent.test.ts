@@ -1,4 +1,4 @@
-/** The whole agent, with its threads, against nodes whose sessions are scripted. */
+/** Tests the whole agent, with its threads, against nodes whose sessions are scripted. */
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

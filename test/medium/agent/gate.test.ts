@@ -1,4 +1,4 @@
-/** The gate between a client and a scripted TSA, on clocks that the test sets. */
+/** Tests the agent's gate between a client and a scripted TSA, on clocks that the test sets. */
 
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** What the agent logs about its audits, probes, receipts and HTTPS certificate, with the codes by which operators search the log. */
+/** Tests the agent's log messages about its audits, probes, receipts and HTTPS certificate, with the codes by which operators search the log. */
 
 import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';

@@ -1,4 +1,4 @@
-/** A probe that a silent TSA never answers must not keep an agent from ending. */
+/** Tests that the agent can end while one of its probes still waits for a silent TSA. */
 
 import { randomBytes } from 'node:crypto';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The agent's notifications to systemd, on a host that cannot send them. */
+/** Tests that the agent raises an alarm on a host that cannot send its notifications to systemd. */
 
 import { join } from 'node:path';
 import test from 'ava';

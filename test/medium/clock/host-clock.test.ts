@@ -1,5 +1,5 @@
 /**
- * Tests the host's chronyd as a time source: its command protocol, the conversion of its answers into samples, its role (reference or monitor,
+ * Tests the host's chronyd as a time source: its command protocol, the conversion of its responses into samples, its role (reference or monitor,
  * depending on its servers), and the check of its configuration. The tests use a real chronyd if one is installed.
  */
 import { execFileSync } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** Comparing clocks over the network: the datagram, the keys, and who gets an answer. */
+/** Tests the protocol by which nodes compare their clocks: the datagram, the exchange of keys, and which senders get a response. */
 import { randomBytes } from 'node:crypto';
 import dgram, { createSocket } from 'node:dgram';
 import type { Socket } from 'node:dgram';

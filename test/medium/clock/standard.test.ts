@@ -1,4 +1,4 @@
-/** One clock with a frequency standard, on virtual time. test/slow/clock/standard.test.ts has three sites and outages of days. */
+/** Tests one clock with a frequency standard, on virtual time. test/slow/clock/standard.test.ts has three sites and outages of days. */
 
 import test from 'ava';
 import { decodeMemory, encodeMemory, freshMemory } from '#clock/core/memory.js';

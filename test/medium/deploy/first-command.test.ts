@@ -1,4 +1,4 @@
-/** `npm start` and `npm test` on other people's machines: they work, or say in one sentence why they cannot. */
+/** Tests that `npm start` and `npm test` work on other people's machines, or say in one sentence why they cannot. */
 
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** The programs of package.json as they are installed: links that are run by name, without `node` before them. */
+/** Tests the programs of package.json as they are installed: as links that are run by name, without `node` before them. */
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync, symlinkSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The readiness probe of deploy/kubernetes.yaml follows `listen.metrics`, which operators change for Prometheus. */
+/** Tests that the readiness probe of deploy/kubernetes.yaml follows `listen.metrics`, which operators change for Prometheus. */
 
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

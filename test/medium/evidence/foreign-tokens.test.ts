@@ -1,4 +1,7 @@
-/** Time-stamp tokens as TSAs and signing tools write them. test/fixtures/tokens/pss.tst was made by `openssl cms -sign -cades -keyid`. */
+/**
+ * Tests verifying time-stamp tokens in the forms that TSAs and signing tools write. test/fixtures/tokens/pss.tst was made by `openssl cms
+ * -sign -cades -keyid`.
+ */
 
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';

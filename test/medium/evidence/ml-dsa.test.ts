@@ -1,4 +1,4 @@
-/** Tokens, certificates and signatures of other parties that use ML-DSA. */
+/** Tests verifying third parties' time-stamp tokens, X.509 certificates and signatures that use ML-DSA. */
 
 import { generateKeyPairSync, sign } from 'node:crypto';
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Time-stamp tokens of audited TSAs. Those in test/fixtures/tokens were made by `openssl ts`: by an RSA key with accuracy
- * and ESSCertIDv2, and by an ECDSA key with neither.
+ * Tests reading and verifying the time-stamp tokens of audited TSAs. The tokens in test/fixtures/tokens were made by `openssl ts`: by an
+ * RSA key with accuracy and ESSCertIDv2, and by an ECDSA key with neither.
  */
 
 import { generateKeyPairSync } from 'node:crypto';

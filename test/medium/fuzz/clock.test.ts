@@ -1,4 +1,4 @@
-/** The short form of `npm run fuzz`: some thousands of inputs for each parser of the clock. */
+/** Fuzzes each parser of a node's clock with some thousands of inputs. This is a short run of `npm run fuzz`. */
 import test from 'ava';
 import { clockTargets } from '../../support/fuzz/clock-targets.js';
 import { fuzz } from '../../support/fuzz/target.js';

@@ -1,4 +1,4 @@
-/** The short form of `npm run fuzz` for the parsers of time-stamped documents. */
+/** Fuzzes the parsers of time-stamped documents. This is a short run of `npm run fuzz`. */
 import test from 'ava';
 import { documentTargets } from '../../support/fuzz/document-targets.js';
 import { pdfTargets } from '../../support/fuzz/pdf-targets.js';

@@ -1,4 +1,4 @@
-/** The laboratory's TSA, with `openssl ts` as its client. */
+/** Tests the laboratory's RFC 3161 TSA, with `openssl ts` as its client. */
 
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

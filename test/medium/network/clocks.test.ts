@@ -1,5 +1,5 @@
 /**
- * Tests each network client of a node's clock against a silent server and a changed address, on real sockets. In each case, answers must
+ * Tests each network client of a node's clock against a silent server and a changed address, on real sockets. In each case, responses must
  * arrive again without an operator's help, and no socket may leak.
  */
 

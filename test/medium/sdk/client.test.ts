@@ -1,4 +1,4 @@
-/** The SDK as a TSA embeds it, over real TLS, real files and real receipts. */
+/** Tests the SDK as a TSA embeds it, over real TLS, real files and real receipts. */
 
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A TSA takes its renewed TLS certificate from a node, stores it, and then connects with it. */
+/** Tests that the SDK fetches a TSA's renewed TLS certificate from a node, stores the certificate, and then connects with it. */
 
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The SDK in a JavaScript runtime that never calls `checkServerIdentity`, as Bun 1.3. */
+/** Tests that the SDK sends no call in a JavaScript runtime that never calls `checkServerIdentity`, such as Bun 1.3. */
 
 import tls, { type ConnectionOptions } from 'node:tls';
 import test from 'ava';

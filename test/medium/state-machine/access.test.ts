@@ -1,4 +1,4 @@
-/** Access control: signed orders of people, what a stolen node cannot do with them, and how denials are counted. */
+/** Tests access control in the state machine: people's signed orders, that a stolen node cannot forge or misuse them, and how denials are counted. */
 
 import { orderNames, mayOrder } from '#state-machine/orders/index.js';
 import { deviceIdOf } from '#state-machine/orders/register-client.js';

@@ -1,4 +1,4 @@
-/** Where `taa-agent check` gets the findings of the running agent: from the status port if there is one, and otherwise from a file. */
+/** Tests where `taa-agent check` gets the findings of the running agent: from the status port if there is one, and otherwise from a file. */
 
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The settings of `gate.probe`, from the configuration file to the request that the TSA gets. */
+/** Tests that the settings of `gate.probe` in the agent's configuration file reach the probe request that the TSA gets. */
 
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** The gate's probes against a TSA that writes whole seconds, in virtual time. The limit is 500 ms. */
+/** Tests the agent's probes against a TSA whose `genTime` has only whole seconds, in virtual time. The clock's limit is 500 ms. */
 
 import test from 'ava';
 import { TsaProbing, type ProbingState } from '#agent/core/probing.js';

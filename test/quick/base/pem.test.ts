@@ -1,4 +1,4 @@
-/** PEM and Base64, as shells, editors and mail programs pass them on. */
+/** Tests decoding PEM and Base64 in the forms in which shells, editors and mail programs pass them on. */
 
 import test from 'ava';
 import { decodePem, pemContents, withoutArmour } from '#base/pem.js';

@@ -1,4 +1,4 @@
-/** When the name of a peer is looked up, and which of its addresses is asked. */
+/** Tests when a node's clock looks up the host name of a peer, and to which of the peer's addresses it sends requests. */
 import dns from 'node:dns/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { isIP } from 'node:net';

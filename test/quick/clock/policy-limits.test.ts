@@ -1,4 +1,4 @@
-/** `taaAlarm` and `taaStop` of the policy decide when a clock warns and when it stops. */
+/** Tests that `taaAlarm` and `taaStop` of the policy decide when a node's clock warns, and when it stops serving time. */
 
 import test from 'ava';
 import type { PolicyLimits } from '#clock/core/machine.js';

@@ -1,4 +1,4 @@
-/** The layout, texts and colours of the dashboard for Grafana. test/slow/deploy/dashboard.test.ts lets promtool evaluate its queries. */
+/** Tests the layout, texts and colours of the dashboard for Grafana. test/slow/deploy/dashboard.test.ts lets promtool evaluate its queries. */
 
 import test from 'ava';
 import { clockStates } from '#base/time/types.js';

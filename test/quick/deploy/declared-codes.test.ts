@@ -1,5 +1,5 @@
 /**
- * Every code that the source declares is named by a test, so that no refusal, error or finding can be added without one. This test reads
+ * Tests that every code that the source declares is named by a test, so that no refusal, error or finding can be added without one. This test reads
  * only text. The reviewer checks that the test which names a code also produces it.
  */
 

@@ -1,4 +1,4 @@
-/** The short form of `npm run fuzz` for the files of time laboratories. */
+/** Fuzzes the parsers of time laboratories' files (CGGTTS, Circular T). This is a short run of `npm run fuzz`. */
 import test from 'ava';
 import { fuzz } from '../../support/fuzz/target.js';
 import { transferTargets } from '../../support/fuzz/transfer-targets.js';

@@ -1,4 +1,4 @@
-/** The manual and the programs use the Japanese forms that the glossary fixes. */
+/** Tests that the manual and the programs use the Japanese forms that the glossary fixes. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Command lines as people type them: with `~/` where no shell expands it, and with texts that look like flags. */
+/** Tests `taactl` with command lines as people type them: with `~/` where no shell expands it, and with texts that look like flags. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

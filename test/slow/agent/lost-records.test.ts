@@ -1,4 +1,4 @@
-/** A TSA learns from real nodes which of its tokens have no record: after a rollback, after a recovery, and after its own restore. */
+/** Tests that a TSA learns from real nodes which of its tokens have no record: after a rollback, after a recovery, and after the TSA's own restore. */
 
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** deploy/chrony-standard.conf with a real chronyd, which gets the pulses of a simulated rubidium through a socket in place of a device. */
+/** Tests deploy/chrony-standard.conf with a real chronyd, which gets the pulses of a simulated rubidium clock through a socket in place of a device. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A real cluster audits TSAs that contain none of this project's code: `openssl ts`, and BouncyCastle with planted offsets. */
+/** Tests that a real cluster audits TSAs that contain none of this project's code: `openssl ts`, and BouncyCastle with planted offsets. */
 
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** An operator introduces a recording unit with taactl, in a real cluster that began at state machine version 8. */
+/** Tests how an operator introduces a recording unit with taactl, in a real cluster that began at state machine version 8. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

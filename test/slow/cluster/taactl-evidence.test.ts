@@ -1,4 +1,4 @@
-/** taactl for auditors: records, certificates and the log, of running nodes and of a copied data directory. */
+/** Tests the `taactl` commands with which auditors read records, certificates and the log, from running nodes and from a copied data directory. */
 
 import { spawnSync } from 'node:child_process';
 import {

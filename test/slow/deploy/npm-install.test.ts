@@ -1,5 +1,5 @@
 /**
- * Each way to install the program gives the same working programs and libraries, outside any checkout: from git into a project, and from
+ * Tests that each way to install the program gives the same working programs and libraries, outside any checkout: from git into a project, and from
  * one file for the whole machine. The folders have names that are hard to quote, and npm runs the install scripts of all packages, as it
  * does by default.
  */

@@ -1,5 +1,5 @@
 /**
- * dpkg upgrades both Debian packages without a terminal. The earlier packages have their release's conffiles and maintainer scripts, which
+ * Tests that dpkg upgrades both Debian packages without a terminal. The earlier packages have their release's conffiles and maintainer scripts, which
  * decide what dpkg asks, but no programs.
  */
 

@@ -1,4 +1,7 @@
-/** The types of `taa/sdk` and `taa/verify` in a user's project. With `skipLibCheck`, an import that cannot be followed silently gives `any`. */
+/**
+ * Tests that the TypeScript types of `taa/sdk` and `taa/verify` resolve in a user's project. With `skipLibCheck`, an import that cannot
+ * be followed silently gives `any`.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';

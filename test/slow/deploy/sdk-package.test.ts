@@ -1,4 +1,4 @@
-/** The SDK as a package of its own: installed in a folder where nothing else is, as a TSA has it. */
+/** Tests the SDK's own npm package, installed in an otherwise empty folder as a TSA would install it. */
 
 import { execFile } from 'node:child_process';
 import {

@@ -1,4 +1,4 @@
-/** Limits the load that `taactl check` and `coverage publish` put on a cluster, counted in calls and in index files that are read. */
+/** Tests that `taactl check` and `coverage publish` put a bounded load on a cluster, counted in calls and in files of the history index that are read. */
 
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

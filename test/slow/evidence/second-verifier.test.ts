@@ -1,6 +1,7 @@
 /**
- * test/second-verifier implements docs/reference/formats.md in another language, and shares no code with this program. It must accept and
- * refuse what this program does. A difference is a mistake in one of them, or in the document.
+ * Tests that the Python verifier in test/second-verifier accepts and refuses the same files as this program. That verifier implements
+ * docs/reference/formats.md, and shares no code with this program. A difference is a mistake in one of the two verifiers, or in the
+ * document.
  */
 
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Tests the opening of each monthly report through a year of ordinary events, which one subscriber handles as the guides say. */
+/** Tests the summary box at the top of each monthly report through a year of ordinary events, which one subscriber handles as the guides say. */
 
 import test from 'ava';
 import { concat } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** A TSA records its tokens through the SDK, at real nodes and with real files. */
+/** Tests that a TSA records its tokens through the SDK, at real nodes and with real files. */
 
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

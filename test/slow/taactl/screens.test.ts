@@ -1,6 +1,6 @@
 /**
- * Whole screens of taactl, from a real cluster and a pseudo-terminal of 80 columns. test/fixtures/screens keeps them to be read.
- * With TAA_WRITE_SCREENS=1 this test writes them anew.
+ * Tests whole screens of taactl, from a real cluster and a pseudo-terminal of 80 columns. test/fixtures/screens keeps the screens for
+ * people to review. With TAA_WRITE_SCREENS=1 this test writes them anew.
  */
 
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

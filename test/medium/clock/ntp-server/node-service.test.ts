@@ -1,4 +1,4 @@
-/** A node's NTP service with its thread, beside a scripted node whose clock has no time. */
+/** Tests a node's NTP service with its worker thread, beside a scripted node whose clock serves no time. */
 
 import { createSocket } from 'node:dgram';
 import { readFileSync, writeFileSync } from 'node:fs';

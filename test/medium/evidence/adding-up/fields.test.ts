@@ -1,4 +1,7 @@
-/** Removes, doubles or replaces every field of every kind of evidence file. The verifier must ignore the changed file, or conclude nothing new from it. */
+/**
+ * Tests the verifier by removing, doubling or replacing every field of every kind of evidence file. The verifier must ignore the changed
+ * file, or conclude nothing new from it.
+ */
 
 import test from 'ava';
 import { decodeEvidenceFile, encodeEvidenceFile } from '#evidence/coverage/file.js';

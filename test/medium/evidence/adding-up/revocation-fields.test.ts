@@ -1,6 +1,7 @@
 /**
- * Every field of a CRL, an OCSP response and an issuer's certificate: removed, doubled or replaced, and then also signed by a forger. The
- * sender has only files that say nothing against the unit, and no key of the CA. So the right answers follow from the reader's files alone.
+ * Tests the verifier with every field of a CRL, an OCSP response and an issuer's certificate removed, doubled or replaced, and then also
+ * signed by a forger. The document's sender has only files that say nothing against the unit, and no key of the CA. So the right answers
+ * follow from the recipient's own files alone.
  */
 
 import { Verifier } from '#verifier/index.js';

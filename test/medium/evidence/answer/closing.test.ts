@@ -1,4 +1,4 @@
-/** The answers about tokens after their TAA has closed, from a proof file, an evidence file and the log. */
+/** Tests the answers about tokens after their TAA has closed, from a proof file, an evidence file and the log. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

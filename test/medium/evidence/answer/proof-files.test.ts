@@ -1,4 +1,4 @@
-/** Proof files, evidence files and list files add up to one answer. */
+/** Tests that the verifier combines proof files, evidence files and list files into one answer about a token. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

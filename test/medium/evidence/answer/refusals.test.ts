@@ -1,4 +1,4 @@
-/** The codes by which `taa/verify` tells programs why evidence about a moment is refused, or why a part of the answer is not shown. */
+/** Tests the codes by which `taa/verify` tells programs why evidence about a moment is refused, or why a part of the answer is not shown. */
 
 import test from 'ava';
 import { encode } from '#base/cbor.js';

@@ -1,4 +1,4 @@
-/** The answer about a TSA that is audited by token. */
+/** Tests the verifier's answer about a token of a TSA that is audited by token, and so has no interlock. */
 
 import test from 'ava';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';

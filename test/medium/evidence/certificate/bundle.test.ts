@@ -1,4 +1,4 @@
-/** A certificate with its receipt, as an auditor has them: accepted as issued, refused if any part does not match. */
+/** Tests that an audit certificate with its receipt is accepted as issued, and is refused if any part does not match. */
 
 import test, { type ExecutionContext } from 'ava';
 import { taiNs } from '#base/time/types.js';

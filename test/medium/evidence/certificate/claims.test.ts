@@ -1,4 +1,4 @@
-/** A certificate is compared with the record of its measurement field by field, and its values are printed as signed. */
+/** Tests that an audit certificate is compared with the record of its measurement field by field, and that its values are printed as signed. */
 
 import test from 'ava';
 import { encode, type CborObject } from '#base/cbor.js';

@@ -1,4 +1,4 @@
-/** Which doubts count when somebody holds several doubts files of one device. */
+/** Tests which doubts apply when a verifier is given several doubts files of one device. */
 
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** Certificates that were issued after a change of the members, verified by an auditor who has only the genesis. */
+/** Tests that an auditor who has only the genesis can verify audit certificates that were issued after a change of the members. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

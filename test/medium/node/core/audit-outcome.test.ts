@@ -1,4 +1,4 @@
-/** Every audit gets its outcome, also when the node that measured it is gone and nothing else happens in the cluster. */
+/** Tests that every audit gets an outcome, also when the node that measured it is gone and nothing else happens in the cluster. */
 
 import test from 'ava';
 import { makeGenesis } from '../../../support/simulation/genesis.js';

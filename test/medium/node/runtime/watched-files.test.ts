@@ -1,4 +1,4 @@
-/** What a node uses and reports while the file of its mail account is replaced, damaged, or hangs. */
+/** Tests which password a node uses, and which findings it raises, while the file of its mail account is replaced, is damaged, or hangs. */
 
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

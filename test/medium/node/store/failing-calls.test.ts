@@ -1,4 +1,4 @@
-/** A system call or a helper process fails. The store must name that cause, and must not call sound data damaged. */
+/** Tests that, when a system call or a helper process fails, a node's storage names that cause, and does not call sound data damaged. */
 
 import fs, { mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';

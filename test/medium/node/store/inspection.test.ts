@@ -1,4 +1,4 @@
-/** The inspection of a data directory shows each part that is intact, and names each part that is not. */
+/** Tests that the inspection of a data directory shows each part that is intact, and names each part that is not. */
 
 import { readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

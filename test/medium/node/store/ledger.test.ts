@@ -1,4 +1,4 @@
-/** The ledger on disk and the witness file. */
+/** Tests that the ledger and the witness file store their data on disk, and return it after reopening. */
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The files beside a node's databases: what was reported as stored survives a power cut, and `close` waits for a slow disk. */
+/** Tests the files beside a node's databases: data that was reported as stored survives a power cut, and `close` waits for a slow disk. */
 
 import { join } from 'node:path';
 import test from 'ava';

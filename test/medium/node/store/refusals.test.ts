@@ -1,4 +1,4 @@
-/** Data directories that must not be used as they are, and volumes that cannot take a write. */
+/** Tests that a node refuses data directories that must not be used as they are, and volumes that cannot take a write. */
 
 import fs, {
   copyFileSync,

@@ -1,4 +1,4 @@
-/** The verification of a data directory, when its child process aborts as a storage engine does on a damaged table file. */
+/** Tests the verification of a data directory whose reading process aborts, as a storage engine does on a damaged table file. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `taactl` in a JavaScript runtime that never calls `checkServerIdentity`, as Bun 1.3. */
+/** Tests that `taactl` sends no call to a wrong node in a JavaScript runtime that never calls `checkServerIdentity`, such as Bun 1.3. */
 
 import { once } from 'node:events';
 import { createSecureServer, type ServerHttp2Stream } from 'node:http2';

@@ -1,4 +1,4 @@
-/** A new file or directory survives a power cut only if the directory that names it was synced. */
+/** Tests that a new file or directory is synced together with its parent directory, without which it would not survive a power cut. */
 
 import { spawnSync } from 'node:child_process';
 import fs, { mkdtempSync, promises, readlinkSync, rmSync } from 'node:fs';

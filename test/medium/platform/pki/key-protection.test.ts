@@ -1,4 +1,4 @@
-/** Which key files open, and which are refused as weak or damaged. */
+/** Tests which private key files open, and which are refused as weakly protected or damaged. */
 
 import { execFileSync } from 'node:child_process';
 import { createCipheriv, pbkdf2Sync } from 'node:crypto';

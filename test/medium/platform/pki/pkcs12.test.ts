@@ -1,4 +1,4 @@
-/** PKCS#12 files as other programs write them, with passphrases that are not ASCII. */
+/** Tests opening PKCS#12 files as other programs write them, with passphrases that are not ASCII. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A power cut loses no key that was reported as stored, leaves a whole key at every moment of a change, and brings back no destroyed key. */
+/** Tests that a power cut loses no key that was reported as stored, leaves a whole key at every moment of a change, and brings back no destroyed key. */
 
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** How a process ends while it reads a file in the background. */
+/** Tests how a process exits while it reads a file in the background, also if that read hangs. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** Tests that an operator cannot turn a row of the compliance table green with a token effort, such as a blank file. */
+/** Tests that an operator cannot turn a row of the compliance table green with a sham effort, such as a blank file. */
 
 import test from 'ava';
 import { overviewOf } from '../../../../cmd/taactl/commands/compliance/text.js';

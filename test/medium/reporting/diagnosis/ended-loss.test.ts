@@ -1,4 +1,7 @@
-/** A node that is cut off cannot see the TSAs come back, and goes on reporting SERVICE_LOST. The diagnosis must not repeat that report. */
+/**
+ * Tests that the diagnosis does not repeat an outdated SERVICE_LOST. A node that is cut off cannot see the TSAs come back, and goes on
+ * reporting that finding.
+ */
 
 import test from 'ava';
 import type { SurveyedNode } from '#operations/cluster-client/survey.js';

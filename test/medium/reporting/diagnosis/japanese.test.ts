@@ -1,4 +1,4 @@
-/** An operator who reads only Japanese learns from `doctor`, `status` and the console what is wrong, and what to do. */
+/** Tests that `taactl doctor`, `taactl status` and the console tell an operator in Japanese what is wrong, and what to do. */
 
 import test from 'ava';
 import { MINUTE } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** What a monthly report says about the times in which a device was not served, from logs of the real state machine. */
+/** Tests how a monthly report shows the periods in which a device was not served. The logs come from the real state machine. */
 
 import test from 'ava';
 import { clusterReportSource } from '#operations/auditor/reports/log.js';

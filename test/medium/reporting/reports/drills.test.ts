@@ -1,4 +1,4 @@
-/** A report calls a stop a drill only if the register proves that. */
+/** Tests that a monthly report calls a stop a drill only if the register proves that it was one. */
 
 import test from 'ava';
 import { MINUTE } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** What a monthly report says about outages of the reference, from logs of the real state machine. */
+/** Tests how a monthly report shows outages of the reference. The logs come from the real state machine. */
 
 import test from 'ava';
 import type { Command } from '#state-machine/commands/commands.js';

@@ -1,4 +1,4 @@
-/** Which events make the box at the top of a report red, and which only get a remark. */
+/** Tests which events turn the summary box of a monthly report red, and which only get a remark. */
 
 import test from 'ava';
 import { SubscriberIndex } from '#node/runtime/backends/subscriber-index.js';

@@ -1,4 +1,4 @@
-/** The first page of a report tells a customer the result, and what to do. */
+/** Tests that the first page of a monthly report tells the subscriber the month's result, and what to do. */
 
 import test from 'ava';
 import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';

@@ -1,4 +1,4 @@
-/** The second format of the monthly report: when it applies, what it counts, and which reported months it corrects. */
+/** Tests format version 2 of the monthly report: when it applies, what it counts, and which reported months it corrects. */
 
 import test from 'ava';
 import { hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Tests that a call of SubscriberService that waits for an index does not block the queue that all subscribers share. */
+/** Tests that a call of SubscriberService that waits for the log's history index does not block the queue that all subscribers share. */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

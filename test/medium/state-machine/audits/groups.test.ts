@@ -1,4 +1,4 @@
-/** Devices that share a time-stamping unit, and the records of devices that are not audited. */
+/** Tests how the state machine groups devices that share a time-stamping unit, and the records of devices that are not audited. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

@@ -1,4 +1,4 @@
-/** The register: entries and documents in the replicated state, and the orders about them. */
+/** Tests the register in the state machine: its entries and documents, and the orders that change them. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

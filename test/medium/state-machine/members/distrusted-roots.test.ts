@@ -1,4 +1,4 @@
-/** The order that distrusts a root, with real certificates under two roots. */
+/** Tests the order that distrusts a root CA, with real X.509 certificates under two roots. */
 
 import test from 'ava';
 import { statementCodec } from '#state-machine/audits/statements.js';

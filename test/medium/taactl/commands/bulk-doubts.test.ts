@@ -1,4 +1,4 @@
-/** `taactl doubt confirm --device` and `withdraw --device`, against the real state machine behind a real listener. */
+/** Tests `taactl doubt confirm --device` and `withdraw --device`, against the real state machine behind a real listener. */
 
 import { Readable } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** `taactl person rotate --new-signing-key` in a cluster that demands a second signature, against the real state machine. */
+/** Tests `taactl person rotate --new-signing-key` in a cluster that demands a second signature, against the real state machine. */
 
 import { createPublicKey } from 'node:crypto';
 import { writeFileSync } from 'node:fs';

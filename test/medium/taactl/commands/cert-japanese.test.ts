@@ -1,4 +1,4 @@
-/** `taactl cert verify` and `cert get` in Japanese: every title and value of every kind of answer, on a terminal of 80 columns. */
+/** Tests `taactl cert verify` and `cert get` in Japanese: every title and value of every kind of answer, on a terminal of 80 columns. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `taactl cert verify` and the verification page, when they are given a printed certificate. */
+/** Tests `taactl cert verify` and verify.html when they are given the PDF of an audit certificate. */
 
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';

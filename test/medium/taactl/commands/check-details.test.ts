@@ -1,4 +1,4 @@
-/** `taactl check --details`, from a cluster, from an archive and from files. */
+/** Tests `taactl check --details` with evidence from a cluster, from an archive and from files. */
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

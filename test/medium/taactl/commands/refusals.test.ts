@@ -1,4 +1,4 @@
-/** Commands of `taactl` that must refuse, each with its exit code and with the code by which a script recognises the refusal. */
+/** Tests the refusals of `taactl` commands, each with its exit code and with the error code by which a script recognises the refusal. */
 
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `taactl register import` with a list that is too long for one order, against the real state machine. */
+/** Tests `taactl register import` with a list that is too long for one order, against the real state machine. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

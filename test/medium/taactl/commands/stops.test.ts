@@ -1,4 +1,4 @@
-/** Stopping and releasing a TSA where a release takes two signatures, against the real state machine. */
+/** Tests stopping and releasing a TSA where a release takes two signatures, against the real state machine. */
 
 import { createHash } from 'node:crypto';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** The page tells a clerk the one thing to add, remove or wait for. */
+/** Tests that verify.html tells the user the one thing to add, remove or wait for when the given files are faulty. */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** The page states the time and the offset of each audit once. */
+/** Tests that verify.html states the time and the offset of each audit only once. */
 
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';

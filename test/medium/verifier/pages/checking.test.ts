@@ -1,4 +1,4 @@
-/** The check of documents on verify.html: which files and evidence it takes, and what it says while something is missing. */
+/** Tests the check of documents on verify.html: which files and evidence the page accepts, and its messages while a file is missing. */
 
 import { readFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';

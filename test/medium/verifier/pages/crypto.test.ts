@@ -1,4 +1,4 @@
-/** The cryptography of the pages against that of the programs: whatever one accepts or refuses, so does the other. */
+/** Tests that the web pages' cryptography accepts and refuses the same signatures as the cryptography of the Node.js programs. */
 
 import { createHash, generateKeyPairSync, privateEncrypt, sign, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';

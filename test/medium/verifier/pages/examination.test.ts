@@ -1,4 +1,4 @@
-/** What verify.html says of the files that it is given, beside what `taactl cert verify` says of them. */
+/** Tests the answers and prompts of verify.html for the files that it is given, and compares them with those of `taactl cert verify`. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Files that the pages recognise, but must refuse. */
+/** Tests that the web pages refuse files of a known format that are invalid, such as an unsigned genesis or a malformed service status. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

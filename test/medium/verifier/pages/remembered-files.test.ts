@@ -1,4 +1,4 @@
-/** The page examines a document once, and still answers as if it had examined everything anew. */
+/** Tests that verify.html caches its reading of each document, and still gives the same answers as if it had read every file anew. */
 
 import { readFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** The status for everybody: who may sign it, how it ages, and what it makes of the answers of the nodes. */
+/** Tests the TAA's public service status: who may sign it, when it expires, and how it is derived from the nodes' responses. */
 
 import { createPrivateKey } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

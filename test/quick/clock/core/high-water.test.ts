@@ -1,4 +1,4 @@
-/** The clock never serves an earlier time than before a restart. */
+/** Tests that a node's clock never serves an earlier time after a restart than before it. */
 
 import test from 'ava';
 import { HighWater } from '#clock/core/high-water.js';

@@ -1,4 +1,4 @@
-/** The NTP server, packet by packet. test/slow/clock/ntp-server has chrony as its client. */
+/** Tests a node's NTP server, packet by packet. test/slow/clock/ntp-server has chrony as its client. */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

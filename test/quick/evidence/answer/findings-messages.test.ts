@@ -1,4 +1,4 @@
-/** The period of a doubt, as the answers word it in Japanese. */
+/** Tests the Japanese wording of a doubt's period in the verifier's answers. */
 
 import test from 'ava';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';

@@ -1,4 +1,4 @@
-/** Audit certificates and receipts that `taa/verify` must refuse, with the code of each. Each differs from a sound one in one place. */
+/** Tests that `taa/verify` refuses faulty audit certificates and receipts with the right code. Each differs from a sound one in one place. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** The receipts and brackets from which a moment is judged must be about one device. */
+/** Tests that the receipts and brackets from which a moment is judged must all be about the same device. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** Which certificate counts for a token, if an expired and a renewed certificate of its key are both registered. */
+/** Tests which unit certificate counts for a token, if an expired and a renewed certificate of the token's key are both registered. */
 
 import test from 'ava';
 import { unitKey } from '../../../support/evidence/stories/answer-stories.js';

@@ -1,4 +1,4 @@
-/** The configuration file of a node as a whole; its section `clock` has tests of its own. */
+/** Tests the parsing of a node's configuration file as a whole. The section `clock` has tests of its own. */
 
 import test from 'ava';
 import { parseConfig } from '#node/runtime/config/index.js';

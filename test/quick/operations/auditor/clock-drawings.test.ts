@@ -1,5 +1,5 @@
 /**
- * The drawings of `taactl clock plot` and `diagram`: the same data give the same file, the file is well-formed XML, and
+ * Tests the drawings of `taactl clock plot` and `diagram`: the same data give the same file, the file is well-formed XML, and
  * nothing in it depends on colour.
  */
 

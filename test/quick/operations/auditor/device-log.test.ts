@@ -1,4 +1,7 @@
-/** Tests that a search for a token's evidence starts at an equivalent position when it reuses the device's records from earlier searches. */
+/**
+ * Tests that a search of the log for a token's evidence may reuse the start position of an earlier search: the same records of the device
+ * precede both starts.
+ */
 
 import test from 'ava';
 import { deviceLog } from '#operations/auditor/evidence/device-log.js';

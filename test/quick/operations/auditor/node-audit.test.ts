@@ -1,4 +1,4 @@
-/** Tests the findings of `taactl audit verify` on running nodes whose logs are rolled back, forked or not provably current. */
+/** Tests the results of `taactl audit verify` on running nodes whose logs are rolled back, forked or not provably current. */
 
 import test from 'ava';
 import { auditNode } from '#operations/auditor/node-audit.js';

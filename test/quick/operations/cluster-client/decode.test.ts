@@ -1,4 +1,4 @@
-/** The client decodes every answer by the same rules, and JSON still shows 64-bit integers as strings. */
+/** Tests that the cluster client decodes every gRPC response by the same rules, and that JSON output still shows 64-bit integers as strings. */
 
 import test from 'ava';
 import { decode, protoNameOf } from '#operations/cluster-client/decode.js';

@@ -1,4 +1,4 @@
-/** Lists of devices as people, Windows and Japanese Excel write them. */
+/** Tests reading lists of devices as people, Windows and Japanese Excel write them. */
 
 import test from 'ava';
 import { readDeviceList } from '#platform/files/device-list.js';

@@ -1,4 +1,4 @@
-/** When a connection counts as dead, on virtual time. test/medium/network/grpc.test.ts shows the same rule on real sockets. */
+/** Tests when a silent gRPC connection counts as dead, on virtual time. test/medium/network/grpc.test.ts shows the same rule on real sockets. */
 
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';

@@ -1,4 +1,4 @@
-/** The Markdown that people write into a TAA policy. */
+/** Tests which Markdown in a TAA policy is rendered on the policy's web page, and which is refused. */
 
 import test from 'ava';
 import { markupFaultsOf, renderMarkdown } from '#reporting/practice/markdown.js';

@@ -1,4 +1,4 @@
-/** What the report of a month says, derived from real records of the log. */
+/** Tests the contents of a monthly report, derived from real records of the log. */
 
 import test from 'ava';
 import { decodeReport, encodeReport } from '#reporting/reports/core/format.js';

@@ -1,4 +1,4 @@
-/** What a monthly report says about a TSA's tokens: those with a wrong time, and those on record. */
+/** Tests how a monthly report shows a TSA's tokens: those with a wrong time, and those that are recorded in the log. */
 
 import test from 'ava';
 import { withIndexedRecords } from '#operations/auditor/reports/found-records.js';

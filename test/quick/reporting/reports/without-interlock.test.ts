@@ -1,4 +1,4 @@
-/** A TSA that is audited by token, in the monthly report. */
+/** Tests how a monthly report shows a TSA that is audited by token. */
 
 import test from 'ava';
 import { durNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** Tests the SDK's list of the cluster's members and their addresses. In the fixture, n4 replaces n2. */
+/** Tests the SDK's list of the cluster's members and their addresses. In the fixture, node n4 replaces node n2. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** Recording units and their token lists in the state machine. */
+/** Tests recording units and their token lists in the state machine. */
 
 import test from 'ava';
 import { concat } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** A download ends when it stalls, however long it takes otherwise. */
+/** Tests that a download of evidence is aborted if it stalls, but not merely because it takes long. */
 
 import { mock } from 'node:test';
 import test from 'ava';

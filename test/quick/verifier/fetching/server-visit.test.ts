@@ -1,4 +1,4 @@
-/** What a reader makes of a web server's statuses, and when it asks again. */
+/** Tests how the verifier handles a web server's HTTP status codes when it fetches evidence, and when it retries a request. */
 
 import test from 'ava';
 import { ServerVisit } from '#verifier/fetching/server-visit.js';

@@ -1,4 +1,4 @@
-/** The banner claims no more than the check has shown, and gives each document the step for its own cause. */
+/** Tests that the summary banner of verify.html claims no more than the check has shown, and gives each document the next step that fits its problem. */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

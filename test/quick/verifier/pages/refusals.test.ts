@@ -1,4 +1,4 @@
-/** The files and settings for which verify.html gives no answer, and the code of each refusal or prompt. */
+/** Tests the files and settings for which verify.html gives no answer, and the code of each refusal or prompt. */
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';

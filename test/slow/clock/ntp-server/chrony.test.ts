@@ -1,4 +1,4 @@
-/** docs/guides/ntp.md on three real nodes, with chrony as the client. chronyd runs with -Q, which never sets the host's clock. */
+/** Tests the steps of docs/guides/ntp.md on three real nodes, with chrony as the client. chronyd runs with -Q, which never sets the host's clock. */
 
 import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';

@@ -1,4 +1,4 @@
-/** An operator registers TSAs whose certificates come from an offline root, by the command of joining.md. */
+/** Tests that an operator can register TSAs whose certificates come from an offline root CA, with the command of joining.md. */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

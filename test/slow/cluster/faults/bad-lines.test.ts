@@ -1,4 +1,4 @@
-/** Real nodes behind a firewall that forgets connections, and behind a line of 1 Mbit/s. */
+/** Tests real nodes behind a firewall that drops the state of their connections, and behind a link of 1 Mbit/s. */
 
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Real nodes whose volumes are frozen, so that they answer everything and write nothing. */
+/** Tests real nodes whose disk volumes are frozen, so that the nodes still respond on the network but cannot write. */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,5 @@
 /**
- * A full disk: the node reports it and ends, refuses to start while no space is free, and goes on when there is space again.
+ * Tests that a node reports a full disk and ends, refuses to start while no space is free, and goes on when there is space again.
  * Nothing that was acknowledged is lost. The data directory is a small tmpfs, which needs root.
  */
 import { spawnSync } from 'node:child_process';

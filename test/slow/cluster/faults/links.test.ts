@@ -1,4 +1,4 @@
-/** Real nodes whose links lose large packets, or all packets. */
+/** Tests that real nodes detect and report links that lose large packets, or all packets. */
 
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Links between real nodes that carry one direction only. */
+/** Tests real nodes whose network links work in one direction only. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

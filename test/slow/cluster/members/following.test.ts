@@ -1,4 +1,4 @@
-/** A TSA joins a cluster of real processes in three steps, takes new policies, and follows the cluster while every node is replaced. */
+/** Tests that a TSA joins a cluster of real processes in three steps, takes new policies, and follows the cluster while every node is replaced. */
 
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

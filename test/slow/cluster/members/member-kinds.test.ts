@@ -1,6 +1,6 @@
 /**
- * Real processes: a standby has no vote until an administrator promotes it, and then leads when ordered to; a witness votes, but
- * is not given the leadership.
+ * Tests with real processes that a standby has no vote until an administrator promotes it, and then leads when ordered to. A witness
+ * votes, but is not given the leadership.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * Real processes whose members change. A fourth node is added and becomes a voter by itself; one is lost for good and replaced;
+ * Tests membership changes in a cluster of real processes. A fourth node is added and becomes a voter by itself; one is lost for good and replaced;
  * certificates are issued all the while and verify from the genesis alone. A wiped directory, and a node that no order names, are
  * refused.
  */

@@ -1,8 +1,8 @@
 /**
  * Tests a recovery. Two of three real nodes seem to be lost for good. The third goes on alone by an administrator's order that is signed
  * with members' keys. Two new nodes join, certificates are issued again, and all of them, old and new, verify from the genesis. Then the
- * lost nodes are found and started: they would be the old majority. The state machine is at version 6, so the nodes enforce the hold on
- * audits.
+ * lost nodes are found and started: they would be the old majority. The state machine is at version 6, whose rules have no hold, so the
+ * nodes themselves enforce the hold on audits.
  */
 
 import { spawnSync } from 'node:child_process';

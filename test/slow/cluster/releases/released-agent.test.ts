@@ -1,4 +1,4 @@
-/** The agent and the SDK of the last release, with the nodes of this program. */
+/** Tests that the agent and the SDK of the last release work with the nodes of this checkout. */
 
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** A TSA may upgrade before its TAA does: this SDK with the nodes of the last release, and with the store of that release's SDK. */
+/**
+ * Tests this checkout's SDK with the nodes of the last release, and with the files that the last release's SDK stored. A TSA may upgrade
+ * before its TAA does.
+ */
 
 import { join } from 'node:path';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** This program reads the TAA policy that release 0.12 published, and publishes its successor. */
+/** Tests that this program reads the TAA policy that release 0.12 published, and publishes its successor. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

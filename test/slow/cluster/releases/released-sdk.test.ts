@@ -1,4 +1,4 @@
-/** The SDK of the last release with the servers of this program. */
+/** Tests that the SDK of the last release works with the servers of this checkout. */
 
 import test from 'ava';
 import { until } from '../../../support/rpc/fake-node.js';

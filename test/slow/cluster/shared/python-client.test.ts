@@ -1,4 +1,4 @@
-/** The example of docs/guides/tsa/without-sdk.md, with Python's own gRPC, TLS and protobuf, against a real cluster. */
+/** Tests the example client of docs/guides/tsa/without-sdk.md, with Python's own gRPC, TLS and protobuf, against a real cluster. */
 
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** taactl for audited TSAs: their devices, keys and policy, registered and changed in a real cluster. */
+/** Tests the `taactl` commands that register and change audited TSAs, their keys and their policy, in a real cluster. */
 
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';

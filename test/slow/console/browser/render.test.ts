@@ -1,4 +1,4 @@
-/** The console's rendering in a real browser, on a page that the browser has translated. */
+/** Tests in a real browser that the console still updates a page which the browser has translated. */
 
 import { fileURLToPath } from 'node:url';
 import test from 'ava';

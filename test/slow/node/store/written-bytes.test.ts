@@ -1,5 +1,5 @@
 /**
- * Bounds the write amplification of the Raft log and the ledger. A single small key that overlaps every new table of a storage engine makes
+ * Tests a bound on the write amplification of the Raft log and the ledger. A single small key that overlaps every new table of a storage engine makes
  * the engine write all data once or twice more, and the only other symptom is a slower cluster.
  */
 

@@ -1,4 +1,4 @@
-/** `audit verify` with worker threads and with a state file, on backups of one log at three stages. */
+/** Tests `taactl audit verify` with worker threads, and resuming from a state file, on three successive backups of one log. */
 
 import {
   cpSync,

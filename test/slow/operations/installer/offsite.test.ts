@@ -1,4 +1,4 @@
-/** The off-site step of `taad up`, with the real restic. */
+/** Tests the step of `taad up` that sets up the off-site backup, with the real restic. */
 
 import { execFile, execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, symlinkSync } from 'node:fs';

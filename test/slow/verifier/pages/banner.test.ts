@@ -1,4 +1,4 @@
-/** A clerk gives the page what a sender has sent, with files missing or wrong, in a real browser. The banner says what is wrong, and what to do. */
+/** Tests in a real browser that the banner of verify.html says what is wrong, and what to do, when a sender's files are missing or wrong. */
 
 import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

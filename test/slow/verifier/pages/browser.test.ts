@@ -1,4 +1,4 @@
-/** The page for checking and the status page as files on a disk, in a real browser without a network. */
+/** Tests verify.html and the status page when they are opened from a disk, in a real browser without a network. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A visitor checks documents on the public page of a TSA, in a real browser. */
+/** Tests checking documents on a TSA's public verification page, in a real browser. */
 
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

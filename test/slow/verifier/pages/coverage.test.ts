@@ -1,4 +1,4 @@
-/** A laboratory publishes the evidence of its TSA, and its sample document is checked with it. */
+/** Tests that a laboratory publishes the evidence of its TSA, and that the laboratory's sample document can be checked with that evidence. */
 
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** A visitor checks documents on the page that serves all TSAs of a published folder, in a real browser. */
+/** Tests checking documents on the verification page that serves all TSAs of a published folder, in a real browser. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

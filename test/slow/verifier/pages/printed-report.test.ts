@@ -1,4 +1,4 @@
-/** The report of a check as Chromium prints it. */
+/** Tests the report of a check of documents as Chromium prints it. */
 
 import { execFileSync } from 'node:child_process';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** A clerk checks an invoice of a TSA that no TAA audits, in a real browser. OpenSSL is the CA. */
+/** Tests in a real browser that verify.html validates an invoice's stamp from an unaudited TSA against the user's root certificates. OpenSSL is the CA. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

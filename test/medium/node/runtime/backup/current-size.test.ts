@@ -1,4 +1,4 @@
-/** Tests how `taad backup` asks the running node for the current size of the log, and gets the answer, through real files. */
+/** Tests how `taad backup` asks the running node for the current size of the log, and gets the response, through real files. */
 
 import { mkdirSync, readdirSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';

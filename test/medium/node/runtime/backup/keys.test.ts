@@ -1,4 +1,4 @@
-/** The copies of a node’s keys in its backup, with which a cluster is recovered after the loss of every site. */
+/** Tests the copies of a node’s keys in its backup, with which a cluster is recovered after the loss of every site. */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

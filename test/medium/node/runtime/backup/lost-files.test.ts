@@ -1,4 +1,4 @@
-/** Backups that have lost several files: what a run may overwrite, and what a restore may take from elsewhere. */
+/** Tests backups that have lost several files: which files the next backup run may overwrite, and which data a restore may take from elsewhere. */
 
 import fs, { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What `taad offsite` concludes from the answers of restic and ssh. Scripts stand in for both, so nothing is connected to. */
+/** Tests how `taad offsite` interprets the output of restic and ssh. Scripts stand in for both programs, so no connection is made. */
 
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

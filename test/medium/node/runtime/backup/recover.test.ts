@@ -1,4 +1,4 @@
-/** `taad recover` on real directories without a process: what it refuses, with which reason, and that it writes all or nothing. */
+/** Tests `taad recover` on real directories without a running node: the reason of each refusal, and that the command writes all or nothing. */
 
 import { existsSync, readFileSync, writeFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

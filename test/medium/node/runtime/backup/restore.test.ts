@@ -1,4 +1,4 @@
-/** `taad restore` on real directories: what it proves, what it refuses, and what it leaves after a failure. */
+/** Tests `taad restore` on real directories: which data it verifies, which backups it refuses, and which files remain after a failure. */
 
 import fs, {
   symlinkSync,

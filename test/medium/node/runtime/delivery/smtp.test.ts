@@ -1,4 +1,4 @@
-/** Notices through an SMTP server on loopback, which answers as Postfix, Exim, Microsoft 365 and Google do. */
+/** Tests sending notices through an SMTP server on loopback, which replies as Postfix, Exim, Microsoft 365 and Google do. */
 
 import { randomBytes } from 'node:crypto';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';

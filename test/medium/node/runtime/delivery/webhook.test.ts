@@ -1,4 +1,4 @@
-/** Notices to a server of the subscriber, directly and through a proxy, all on loopback. */
+/** Tests sending notices to a subscriber's webhook, directly and through a proxy, all on loopback. */
 
 import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** The scrub on a real data directory and state machine. The test plays the peers, so that they can lie. */
+/** Tests the scrub on a real data directory and state machine. The test plays the peers, so that they can lie. */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

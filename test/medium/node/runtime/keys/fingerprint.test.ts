@@ -1,4 +1,4 @@
-/** The fingerprint by which a node notices that its own certificate was renewed. */
+/** Tests the hash by which a node notices that its own X.509 certificate was renewed. */
 
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

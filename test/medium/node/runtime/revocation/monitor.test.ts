@@ -1,4 +1,4 @@
-/** A node reads the CRLs of the registered units. OpenSSL is the CA, and its web server is on loopback. */
+/** Tests that a node fetches and checks the CRLs of the registered units. OpenSSL is the CA, and the CA's web server is on loopback. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Values of the Raft log that have sound checksums but contradict each other, or that change while the log is open. */
+/** Tests that stored values of the Raft log are refused if they have sound checksums but contradict each other, or change while the log is open. */
 
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** Exporting, extending and verifying an archive, and reading evidence from it. */
+/** Tests exporting, extending and verifying an archive, and reading evidence from it. */
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

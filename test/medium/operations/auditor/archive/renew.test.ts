@@ -1,4 +1,4 @@
-/** `taactl archive renew`, and what `archive verify` says about evidence records. */
+/** Tests `taactl archive renew`, and the output of `archive verify` about evidence records. */
 
 import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

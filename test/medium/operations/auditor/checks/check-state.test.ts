@@ -1,4 +1,4 @@
-/** Tests that the checks of a log can be saved and restored at any record (`audit verify --state`) without changing their findings. */
+/** Tests that the checks of a log can be saved and restored at any record (`audit verify --state`) without changing their results. */
 
 import test from 'ava';
 import { isCheck, restoreChecks, saveChecks } from '#operations/auditor/checks/check-state.js';

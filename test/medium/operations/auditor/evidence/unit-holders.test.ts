@@ -1,4 +1,7 @@
-/** `check` and `cert get` choose the same devices for a token, and neither says No about a token that another device may have made. */
+/**
+ * Tests that `taactl check` and `cert get` choose the same devices for a token, and that neither says No about a token that another
+ * device may have made.
+ */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Tests that verifying a ledger's signatures ahead on worker threads gives the same findings as verifying them in order. */
+/** Tests that verifying a ledger's signatures ahead on worker threads gives the same results as verifying them in order. */
 
 import test from 'ava';
 import { LedgerPrefetcher } from '#operations/auditor/threads/ledger-prefetcher.js';

@@ -1,4 +1,4 @@
-/** The commands that move, replace and destroy keys: no copy stays behind, and no key is lost before its successor works. */
+/** Tests the commands that move, replace and destroy keys: no copy stays behind, and no key is lost before its successor works. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** `taactl check --evidence ADDRESS` with a web server that fails, hangs, lies, redirects, cuts files off or serves old ones. */
+/** Tests `taactl check --evidence ADDRESS` with a web server that fails, hangs, lies, redirects, cuts files off or serves old ones. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `taactl client history`, against the log of a real state machine. */
+/** Tests `taactl client history`, against the log of a real state machine. */
 
 import test, { type ExecutionContext } from 'ava';
 import { taiFromDate } from '#base/time/leap-table.js';

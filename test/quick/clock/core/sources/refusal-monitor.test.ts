@@ -1,4 +1,4 @@
-/** The reason that is reported for a source without usable time. */
+/** Tests which reason a node's clock reports for a time source that gives no usable time. */
 
 import test from 'ava';
 import { RefusalMonitor } from '#clock/core/sources/refusal-monitor.js';

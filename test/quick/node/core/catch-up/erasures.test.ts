@@ -1,4 +1,4 @@
-/** When a node erases names and contacts from its own disks. */
+/** Tests when a node erases names and contacts from its own disks after an erasure is ordered. */
 
 import test from 'ava';
 import { Erasures, type ErasureContext } from '#node/core/catch-up/erasures.js';

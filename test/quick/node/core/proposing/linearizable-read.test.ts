@@ -1,4 +1,4 @@
-/** Linearizable reads of callers while leadership changes. */
+/** Tests that a caller's linearizable read waits through a change of the Raft leader, and fails only without a quorum. */
 
 import test from 'ava';
 import { doorsOf } from '../../../../support/node/core/served.js';

@@ -1,4 +1,4 @@
-/** When the measuring node signs a certificate, and what it does while an audit waits for its signature. */
+/** Tests when the measuring node signs an audit certificate, and how the node handles an audit that still waits for that signature. */
 
 import test from 'ava';
 import { Issuance } from '#node/core/sessions/issuance.js';

@@ -1,4 +1,4 @@
-/** What a node answers when it is asked for the receipt of an audit. */
+/** Tests a node's response when a client requests the receipt of an audit. */
 
 import test from 'ava';
 import type { Ledger } from '#audit/ledger.js';

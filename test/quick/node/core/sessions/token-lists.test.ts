@@ -1,4 +1,4 @@
-/** What a session does with the token lists of its device. */
+/** Tests how a node's session accepts the token lists of its device, and returns their proofs. */
 
 import test from 'ava';
 import { Outcomes } from '#node/core/sessions/outcomes.js';

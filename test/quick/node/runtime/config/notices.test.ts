@@ -1,4 +1,4 @@
-/** The section `notices` of taad.yaml, as people write it. */
+/** Tests the parsing of the section `notices` of taad.yaml, as people write it. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A node watches the TAA policy: its version in the register, the values that it states, and its page on a real web server. */
+/** Tests how a node checks the TAA policy: its version in the register, the values that it states, and its page on a real web server. */
 
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';

@@ -1,4 +1,4 @@
-/** Whose clocks a node compares with its own, and where it finds them. */
+/** Tests with which peers a node compares its clock, and which addresses it uses for them. */
 
 import test from 'ava';
 import { clockPeersOf, connectClockPeers } from '#node/runtime/timekeeping/peers.js';

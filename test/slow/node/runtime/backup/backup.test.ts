@@ -1,4 +1,4 @@
-/** The tests of `taad backup` that wait, start the program or mount a volume. test/medium/node/runtime/backup has the others. */
+/** Tests those cases of `taad backup` that wait, start the program or mount a volume. test/medium/node/runtime/backup has the others. */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

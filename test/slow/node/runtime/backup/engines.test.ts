@@ -1,4 +1,4 @@
-/** A backup and its restore with each storage engine, and at each released version of the state machine. */
+/** Tests a backup and its restore with each storage engine, and at each released version of the state machine. */
 
 import test from 'ava';
 import { parse } from 'yaml';

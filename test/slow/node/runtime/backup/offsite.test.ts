@@ -1,4 +1,4 @@
-/** `taad offsite` with the real restic. test/slow/cluster/backup.test.ts restores a cluster from a repository. */
+/** Tests `taad offsite` with the real restic. test/slow/cluster/backup.test.ts restores a cluster from a repository. */
 
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** A power cut at any moment of a backup leaves the previous backup whole, and the next run finds no damage. */
+/** Tests that a power cut at any moment of a backup leaves the previous backup whole, and that the next run finds no damage. */
 
 import { mkdirSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';

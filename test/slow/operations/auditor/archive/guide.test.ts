@@ -1,4 +1,4 @@
-/** The commands of docs/guides/audit/archiving.md, as written, with a running cluster and an outside time-stamping service. */
+/** Tests the commands of docs/guides/audit/archiving.md, as written, with a running cluster and an outside time-stamping service. */
 
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
