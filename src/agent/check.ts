@@ -1,6 +1,6 @@
 /**
- * The checks of `taa-agent check`. They tell the operator of a TSA which settings of this host keep the agent from working, and whether
- * today's tokens would get a Yes. The checks change nothing, and run none of the configured commands.
+ * The checks of `taa-agent check`. They tell the operator of a TSA which settings of this host keep the agent from working, and whether a
+ * verifier would answer Yes for the tokens that the TSA issues today. The checks change nothing, and run none of the configured commands.
  */
 
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Stops the TSA after the agent has ended, by closing the agent's *outputs*, such as the status file and the stop command. The configuration
- * may have been edited or broken while the agent ran, so each start saves the settings of the outputs in the agent's directory.
+ * Implements `taa-agent close`, which tells the TSA to stop issuing after the agent has ended: for example, it updates the status file and
+ * runs the operator's stop command. The configuration may have been edited or broken since the agent started, so each start saves the
+ * settings of these *outputs* in `outputs.json`.
  */
 
 import { statSync } from 'node:fs';

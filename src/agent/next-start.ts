@@ -1,6 +1,6 @@
 /**
- * Says what would keep the TSA from issuing after the agent's next start. The Debian package prints this at an upgrade, while the old
- * program still runs and its owner can still choose the time of the restart. Only files are read, and no key is opened.
+ * Lists the problems that would keep the TSA from issuing after the agent's next start. The Debian package prints the list at an upgrade,
+ * while the old agent still runs and the TSA's operator can still postpone the restart. The check only reads files, and opens no key.
  */
 
 import { judgeSlew, slewSettingsOf } from '#sdk/chrony-slew.js';

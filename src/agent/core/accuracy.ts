@@ -1,4 +1,4 @@
-/** Reports a TSA's clock that the agent's probes found within the limit, but perhaps outside the accuracy that the TSA's tokens state. */
+/** Reports when the agent's probes find the TSA's clock within the limit, but possibly outside the accuracy that the TSA's tokens state. */
 
 import type { InterlockReport } from '#evidence/interlock-report.js';
 import { disprovesAccuracy } from '#evidence/moment/accuracy.js';

@@ -1,6 +1,7 @@
 /**
- * Finds the times that a wrong clock may have written into tokens, for an agent without the gate. Such an agent takes a while to stop the
- * TSA. The tokens that are issued meanwhile claim wrong times, for which earlier or later audits vouch:
+ * Finds the times that a wrong clock may have written into tokens, for an agent without the gate. The agent compares the TSA's clock with the
+ * nodes' time, and takes a while to stop the TSA when they disagree. Tokens that are issued meanwhile claim wrong times, which passed audits
+ * would seem to cover, so the agent reports those times to the TAA:
  *
  *   true time        ─ pass ───── agrees ─ disagrees ─────── end of the lease ─
  *   may be wrong                    [──────────────────────────────]

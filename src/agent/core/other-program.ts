@@ -1,7 +1,6 @@
 /**
- * Tracks whether another program uses this TSA's TLS certificate. The node repeats its warning whenever that program is audited, and both
- * programs are audited equally often. So the finding ends after a few audits of this agent without a warning, whatever the policy's interval
- * is.
+ * Tracks the finding that another program uses this TSA's TLS certificate. A node warns the agent each time that the other program is
+ * audited, and both programs are audited equally often. So the finding ends once this agent has passed a few audits without a new warning.
  */
 
 import { finding } from './findings.js';

@@ -7,7 +7,8 @@
  * response time allows.
  *
  * Without a gate, closing stops the TSA itself, which then answers no probe. So the next start of the agent lets the TSA run *on trial*.
- * Unless a round confirms the TSA's clock during the trial, the agent closes again, and reports what the clock may have written.
+ * Unless a round confirms the TSA's clock during the trial, the agent closes again, and reports the times that the clock may have written
+ * into tokens.
  */
 
 import { abs, max, min } from '#base/time/arithmetic.js';

@@ -1,6 +1,6 @@
 /**
  * Queues the agent's reports of clock faults and wrong tokens until the TAA has recorded them. The TAA accepts the reports of each kind only
- * in the order of their dates, and says which date it recorded last.
+ * in the order of their dates, and tells the agent the date of the last report that it recorded.
  */
 
 import { max } from '#base/time/arithmetic.js';

@@ -1,6 +1,7 @@
 /**
- * Remembers the newest tokens whose time was right, so that the gate recognises a copy that a cache returns later. A token is known by the
- * hash of its TSTInfo, because a faulty TSA can repeat serial numbers. Adding must be cheap; only a token with a wrong time is looked up.
+ * Remembers the newest tokens whose time was right, so that the gate does not blame the TSA's clock when an HTTP cache returns one of them
+ * again later. A token is known by the hash of its TSTInfo, because a faulty TSA can repeat serial numbers. Adding must be cheap; only a
+ * token with a wrong time is looked up.
  */
 
 import { sha256 } from '#base/crypto.js';

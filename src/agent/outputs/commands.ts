@@ -2,8 +2,8 @@
  * Runs the operator's *closing command*, which stops the TSA, and *opening command*, which starts the TSA. One command runs at a time, and a
  * failed command is repeated.
  *
- * Invariants: closing never waits for the opening command, which is killed instead. The opening command runs only after the closing
- * command has succeeded, so the agent never starts a TSA that it cannot stop.
+ * Invariants: if the TSA must stop while the opening command runs, that command is killed and not awaited. The opening command runs only
+ * after the closing command has succeeded, so the agent never starts a TSA that it cannot stop.
  */
 
 import { spawn } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** Creates and closes the agent's configured *outputs*: the means, such as a status file or a command, that tell a TSA whether it may issue. */
+/**
+ * Creates the agent's configured *outputs*, such as a status file or a command, which tell a TSA whether it may issue. This file can also
+ * *close* them all, which tells the TSA to stop.
+ */
 
 import type { KeyPairOptions } from '#platform/pki/key-pair.js';
 import type { OutputsConfig } from '../config.js';

@@ -3,7 +3,8 @@
  * status property TIMESOURCE0_INSYNC is `true` and has not expired. The agent sets that property, and LEAPSECOND, through a
  * StatusPropertiesWorker.
  *
- * Invariant: `true` is never posted with an expiration later than the deadline of the agent's status, nor with 0, which means "never".
+ * Invariant: `true` is never posted with an expiration later than the end of the agent's permission to issue, nor with 0, which means
+ * "never".
  */
 
 import type { KeyPairOptions } from '#platform/pki/key-pair.js';

@@ -1,7 +1,7 @@
 /**
- * Collects on the agent's main thread what the gate, the probes and ../core/clock-watch.ts have found about the TSA's tokens. The class
- * turns these results into findings for people and reports for the TAA, and tells the TAA which units people want to have registered. A
- * fault stays on disk until the TAA has recorded it. Each finding is logged when it begins and when it ends.
+ * Collects on the agent's main thread what the gate, the probes and ../core/clock-watch.ts have found about the TSA's tokens. The class turns
+ * these results into findings for people and reports for the TAA, and passes on to the TAA the units that the TSA's operator wants to have
+ * registered. A fault stays on disk until the TAA has recorded it. Each finding is logged when it begins and when it ends.
  */
 
 import { isDeepStrictEqual } from 'node:util';
