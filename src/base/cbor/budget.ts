@@ -2,7 +2,7 @@
  * Limits the memory that a CBOR file takes once it is decoded. A limit on the file's size is not enough: an empty map takes one byte in a
  * file, and about 200 in the heap. So the heap size is estimated first, in one pass that builds nothing.
  *
- * This check stands outside the decoder, because the state machine uses that decoder, and must go on accepting the same bytes.
+ * This check is not part of the CBOR decoder, because the state machine uses that decoder and must go on accepting the same bytes.
  */
 
 import { decodeMap, type CborReader } from '../cbor-reader.js';

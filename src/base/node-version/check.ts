@@ -1,4 +1,4 @@
-/** Compares the running Node with the oldest one that the project supports. Older Nodes run this file, so it uses nothing new. */
+/** Compares the running Node with the oldest one that the project supports. Older Nodes run this file, so it avoids recent syntax and APIs. */
 
 import { OLDEST_NODE } from './oldest.js';
 
