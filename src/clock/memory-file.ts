@@ -2,10 +2,10 @@
  * Reads and writes the clock's *memory*: the state that a node's clock keeps across restarts. The file is replaced atomically, so a crash
  * leaves the old or the new version intact.
  *
- * The file has two lines: the JSON body (version, host, clocksource, memory) and its SHA-256. The measured drift describes one oscillator,
- * so the drift is dropped on a different or unidentifiable host, or with another clocksource. All restrictions are always kept: latched
- * faults, the epoch, the latest time served, and the back-off and rate limit of polling. A damaged file may have held a latched fault, so
- * the clock then starts in quarantine, and serves no time.
+ * The file has two lines: the JSON body (version, host, clocksource, memory) and its SHA-256. The measured drift describes one oscillator, so
+ * the drift is dropped on a different or unidentifiable host, or with another clocksource. Everything that restricts the clock is always
+ * kept: faults that await a person's release, the epoch (a count of the clock's discontinuities), the latest time served, and the back-off
+ * and rate limit of polling. A damaged file may have held such a fault, so the clock then starts in quarantine, and serves no time.
  */
 
 import { createHash } from 'node:crypto';

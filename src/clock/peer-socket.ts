@@ -6,8 +6,8 @@
  * number under that key lets the receiver drop replays. A random nonce ties a response to one request. A datagram that fails a check has no
  * effect, and no response goes to a sender that has not proved that it holds the key.
  *
- * The comparison rests on the time stamps: `received` is taken first thing when a request has arrived, `sent` before the response leaves, m1
- * right before the request leaves, m4 first thing when the response has arrived.
+ * The comparison rests on four time stamps. The asking node takes m1 right before its request leaves, and m4 as soon as the response arrives.
+ * The peer takes `received` as soon as the request arrives, and `sent` before the response leaves.
  */
 
 import { randomBytes, timingSafeEqual } from 'node:crypto';

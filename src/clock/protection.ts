@@ -1,4 +1,4 @@
-/** How requests to a source are authenticated: not at all, with a shared AES-CMAC key, or with NTS (nts/session.ts). */
+/** Authenticates the NTP requests to a time source: not at all, with a shared AES-CMAC key, or with NTS (nts/session.ts). */
 
 import { appendMac, decodeNtp } from './core/packets/ntp-packet.js';
 import type { Exchange } from './core/packet-tests.js';

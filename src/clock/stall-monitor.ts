@@ -1,7 +1,7 @@
 /**
- * Detects from another thread that the clock's worker is stalled, within a second of its last heartbeat. The worker sends a
- * heartbeat at least every 100 ms. 700 ms without one are a stall. Each check is timed for the moment at which the last
- * heartbeat would become that old, so a stall is found after 800 ms, unless this thread was itself delayed.
+ * Detects from another thread that the clock's worker is stalled, within a second of its last heartbeat. The worker sends a heartbeat at
+ * least every 100 ms. A stall is 700 ms without a heartbeat. Each check is timed for the moment at which the last heartbeat would be 700 ms
+ * old, so a stall is found within 800 ms, unless the checking thread was itself delayed.
  */
 
 import { NS_PER_MS, type MonoNs } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * Checks that this host's clock is disciplined (accreditation criterion S5, docs/guides/criteria.md), and that it is slewed slowly
- * enough for what the TAA clock assumes about the oscillator. Reads chronyd's configuration file and queries its command port;
+ * Checks that this host's clock is disciplined (accreditation criterion S5, docs/guides/criteria.md), and that chronyd slews it no faster
+ * than the rate error that the node's clock assumes of the oscillator. Reads chronyd's configuration file and queries its command port;
  * changes nothing.
  */
 

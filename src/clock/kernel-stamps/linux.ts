@@ -2,8 +2,8 @@
  * UDP sockets with the kernel's software time stamps (SO_TIMESTAMPING), through the C library of 64-bit Linux. Node offers no way to read
  * such stamps.
  *
- * Node must never learn of these descriptors. The stamp of a sent packet waits in the socket's error queue, and a `dgram` socket with
- * such an entry can abort Node.
+ * The file descriptors of these sockets must never be handed to Node. The stamp of a sent packet waits in the socket's error queue, and a
+ * `dgram` socket with such an entry can abort Node.
  */
 
 import { createRequire } from 'node:module';

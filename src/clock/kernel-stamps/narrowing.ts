@@ -5,8 +5,8 @@
  *
  *   m1 ──── sent ════════ arrived ──── m4
  *
- * Invariant: the stamps can only narrow the interval from m1 to m4, the two times that the program has read itself. If the stamps do not fit
- * into that interval, m1 and m4 are used.
+ * Invariant: the stamps can only narrow the interval from m1 to m4, the monotonic times that the program read before sending and after
+ * receiving. If the stamps do not fit into that interval, m1 and m4 are used.
  */
 
 import { monoNs, type MonoNs } from '#base/time/types.js';

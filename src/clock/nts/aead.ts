@@ -2,8 +2,8 @@
  * AEAD_AES_SIV_CMAC_256 (RFC 5297 §6, IANA AEAD 15), as NTS needs it: a nonce-based use with the nonce as the last
  * component of the associated data.
  *
- * AES-SIV is on no CRYPTREC list. It is used only under the named exception `nts-monitor`: for the packets of monitors, which
- * never steer the clock.
+ * AES-SIV is on no CRYPTREC list. The project's list of approved algorithms has an exception for it, `nts-monitor`, which covers only the
+ * packets of monitors, which never steer the clock.
  */
 
 import { createCipheriv, createDecipheriv, type CipherGCM, type DecipherGCM } from 'node:crypto';

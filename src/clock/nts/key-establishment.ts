@@ -2,8 +2,8 @@
  * NTS key establishment over TLS 1.3 (RFC 8915 §4): one connection, one request, one response, and keys from the TLS
  * exporter.
  *
- * Runs on the main thread: a handshake takes milliseconds of computation, which would delay time stamps in the clock's
- * thread. The connection itself uses only algorithms of the allow-list; the exception is what it negotiates for NTP (AES-SIV).
+ * Runs on the main thread: a handshake takes milliseconds of computation, which would delay time stamps in the clock's thread. The TLS
+ * connection uses only approved algorithms. The cipher that it negotiates for the NTP packets, AES-SIV, is an exception (./aead.ts).
  */
 
 import { lookup } from 'node:dns/promises';

@@ -1,7 +1,7 @@
 /**
  * Chooses the socket from which a request to a peer's clock leaves. A node that listens on its host name has a socket for each address of
- * that name, and the peer's response must find its way back. For example, Debian also resolves the name to 127.0.1.1, and systemd to the
- * address of Docker's bridge. A request from either address reaches no other host.
+ * that name, and the peer's response must find its way back. For example, Debian also resolves the host name to 127.0.1.1, and systemd to the
+ * address of Docker's bridge. A request from either address would reach no other host.
  */
 
 import { createSocket } from 'node:dgram';
