@@ -1,6 +1,7 @@
 /**
- * Decides when outside services are asked for an anchor, and when people are warned of a missing anchor. A document's holder accepts an
- * anchor until two days after a token's date (src/evidence/answer/outside-date.ts), and no later anchor can replace it:
+ * Decides when outside services are asked for an anchor, and when people are warned of a missing anchor. A verifier accepts an anchor as
+ * outside proof of a token's date only if the anchor was made within two days of that date (src/evidence/answer/outside-date.ts), so a longer
+ * gap between anchors cannot be made up for:
  *
  *   last anchor ── 6 h: asked again, then hourly ── 30 h: ANCHOR_OVERDUE ── 48 h: the next tokens lose their outside date
  *

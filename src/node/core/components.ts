@@ -1,6 +1,7 @@
 /**
- * The components of a node, which are recreated whenever its state is replaced: at start, when a snapshot is installed, and when a damaged
- * log has been repaired. They reach each other through this class, but only once consensus has started.
+ * Holds the components of a node, such as consensus and the client sessions. They are recreated whenever the node's state is replaced: at
+ * start, when a snapshot is installed, and when a damaged Raft log has been repaired. They reach each other through this class, but only once
+ * consensus has started.
  */
 
 import { Ledger } from '#audit/ledger.js';

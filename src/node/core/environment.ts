@@ -1,6 +1,6 @@
 /**
- * The interface through which a node gets everything from its environment. `cmd/taad` provides the real environment. The simulator runs
- * whole nodes in a seeded, simulated environment, in which the true time is known.
+ * The interface through which a node's logic reaches the outside world, such as its clock, storage and network. `cmd/taad` provides the real
+ * implementation. The simulator provides a seeded, simulated one, in which the true time is known, and runs the same node code on it.
  *
  * Nothing here returns a promise: callbacks let the environment control the order of events, so that a seed determines the whole run.
  */

@@ -1,5 +1,5 @@
 /**
- * Starts, replaces and stops a node's components. Each set of components (an *incarnation*) starts from what is on disk. A new set replaces
+ * Starts, replaces and stops a node's components. Each set of components (./components.ts) starts from what is on disk. A new set replaces
  * the old one when a snapshot of the replicated state is installed or a damaged Raft log has been repaired. The last set ends with the
  * process.
  */

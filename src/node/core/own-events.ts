@@ -1,6 +1,6 @@
 /**
- * Handles the state machine's events about this node itself: its start, its audits, and the orders that release its clock. Events that were
- * in the log at start have been handled by the previous process.
+ * Handles the state machine's events about this node itself: its start, its audits, and the orders that release its clock. Events from
+ * entries that were already in the log at start are not handled again, because the node handled them before its restart.
  */
 
 import type { StateMachine, StateMachineEvent } from '#state-machine/api.js';

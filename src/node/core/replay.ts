@@ -1,7 +1,8 @@
 /**
- * After a crash, brings the ledger snapshot up to the last entry that the node had applied, before the node answers anybody. The snapshot
- * may be minutes old, and Raft learns what is committed only from a leader. Without this step, a node that starts alone would have
- * forgotten a suspension, and could not prove its newest checkpoint.
+ * After a crash, replays the Raft entries from the last saved snapshot of the state up to the last entry that the node had applied, before
+ * the node serves any request. The snapshot may be minutes old, and Raft would apply later entries only once a leader says that they are
+ * committed. Without this step, a node that starts without a leader could have forgotten a suspension, and could not prove its newest
+ * checkpoint.
  */
 
 import { Ledger } from '#audit/ledger.js';

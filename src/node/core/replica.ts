@@ -3,10 +3,10 @@
  * machine, appends the resulting records to the ledger (the Merkle tree), and decides when all this is
  * written to disk.
  *
- * Everything here can be computed again from the Raft log. So a crash only costs a replay of the entries
- * after the last *ledger snapshot* that reached the disk (./replay.ts). A snapshot rewrites the whole state,
- * so it is written only when that replay would take long, and on four occasions: after a digest of the state,
- * before an erasure, after a change of the state machine version, and when the node stops.
+ * Everything here can be computed again from the Raft log. So a crash only costs a replay of the entries after the last *ledger snapshot*
+ * that reached the disk (./replay.ts). A snapshot rewrites the whole state, so it is written only when that replay would take long, and on
+ * four occasions: after a digest of the state is recorded, before an erasure, after a change of the state machine version, and when the node
+ * stops.
  *
  * While the node runs, only this file appends to the ledger and writes the ledger's database.
  */

@@ -1,7 +1,7 @@
 /**
- * Schedules the making and confirming of monthly reports. Every node derives the same schedule from the replicated state, so no
- * coordination is needed: each report has its own order of nodes, and the next node begins when the earlier nodes have had enough time. If
- * two nodes begin at once, the state machine accepts only one report.
+ * Schedules the making and confirming of monthly reports. Every node derives the same schedule from the replicated state, so no coordination
+ * is needed: the nodes take turns in a sequence that depends on the report, and the next node begins when the earlier nodes have had enough
+ * time. If two nodes begin at once, the state machine accepts only one report.
  */
 
 import {

@@ -1,7 +1,8 @@
 /**
- * The spool file: `TSP1`, then items, each preceded by its length and CRC-32 (32 bits each, big-endian). An append completes when it is
- * synced. An incomplete last item is what a crash during an append leaves, and was never acknowledged. Any other fault is damage, which
- * is reported, because the item may have been a stop. An empty marker file beside it tells a lost spool from one that was never written.
+ * Reads and writes the spool file: the magic `TSP1`, then items, each preceded by its length and CRC-32 (32 bits each, big-endian). An append
+ * completes when it is synced. An incomplete last item is what a crash during an append leaves, and was never acknowledged. Any other fault
+ * is damage, which is reported, because the item may have been a stop. An empty marker file beside the spool file distinguishes a lost spool
+ * from one that was never written.
  */
 
 import { constants, existsSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * The small files that identify a data directory: `VERSION`, `identity` and `genesis`. Those that an operator may want to read are text,
- * and all are checked for changes.
+ * The small files that identify a data directory: `VERSION`, `identity` and `genesis`. Those that an operator may want to read are text, and
+ * all are checked for damage or edits when they are read.
  *
  * `identity` consists of "name value" lines, the last of which is the SHA-256 of the lines before it.
  */

@@ -1,7 +1,7 @@
 /**
- * Creates a data directory that starts with restored contents. It is built in the subdirectory `restoring/` and moved up once complete,
- * VERSION last. Until then no node starts there, and another attempt begins again. The directory is a new incarnation, which has
- * acknowledged nothing.
+ * Creates a data directory that starts with restored contents. The contents are built in the subdirectory `restoring/` and moved up once
+ * complete, the file VERSION last. Until then no node starts there, and a repeated restore begins from scratch. The directory gets a new
+ * random id (`incarnation`), so Raft does not credit it with entries that the original node acknowledged.
  */
 
 import { existsSync } from 'node:fs';

@@ -3,7 +3,7 @@
  * two copies a page apart.
  *
  *    page 0, 1: slot 0    page 2, 3: slot 1    (4096 bytes a page, one record at its start)
- *    record: magic "TSL1", kind u8, generation u64, incarnation [16], length u16, payload, CRC-32 of all before
+ *    record: magic "TSL1", kind u8, generation u64, id of the data directory [16], length u16, payload, CRC-32 of all before
  *
  * A record fits into a 512-byte sector, so a crash during a write leaves each copy old or new, never mixed. A wrong checksum therefore
  * means damage, not a torn write. One damaged copy is repaired from the other. If both copies of a slot are damaged, the newest value may

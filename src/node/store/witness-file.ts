@@ -1,8 +1,8 @@
 /**
  * The witness file holds the tree head that this node cosigned last. It lies outside the database and every backup, so that a restored
- * database cannot make the node sign another history. `save` completes before the signature is made, so a crash in between is harmless.
+ * database cannot make the node sign another history. A tree head is saved before it is signed, so a crash between the two steps is harmless.
  *
- * Invariant: the size never decreases, and one size never has two roots.
+ * Invariant: the saved tree size never decreases, and one size never has two root hashes.
  */
 
 import type { WitnessState, WitnessStore } from '#audit/storage.js';

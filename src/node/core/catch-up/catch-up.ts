@@ -1,8 +1,8 @@
 /**
  * Coordinates catching up by snapshot: serves lagging peers, and pulls from a peer when this node lags. First the *small snapshot* (the
- * replicated state without old records) is pulled (./snapshot-pull.ts) and installed (./snapshot-install.ts), and the node takes part
- * again. Then bodies and older records are fetched (./ledger-fill.ts), and only then does the ledger count as complete. A node that cannot
- * read its old ledger first makes sure that a peer has its records (./former-ledger.ts).
+ * replicated state without old records) is pulled (./snapshot-pull.ts) and installed (./snapshot-install.ts), and the node takes part again.
+ * Then detached bodies and older records are fetched (./ledger-fill.ts), and only then does the ledger count as complete. A node that cannot
+ * open its old ledger first makes sure that a peer has every record (./former-ledger.ts).
  */
 
 import type { Ledger } from '#audit/ledger.js';

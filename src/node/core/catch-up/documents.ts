@@ -1,8 +1,8 @@
 /**
- * Replicates the files of documents, such as those of the register, so that this node has exactly those that records name: it fetches
- * missing ones from peers piece by piece, and removes erased ones. The state machine cannot see files, so a node that proposes an order
- * naming documents first waits until a majority of voters has them on disk (`replicate`). Then the loss of one disk cannot lose a document
- * that the log names.
+ * Replicates the files of documents, such as those of the register, so that this node has exactly the documents that the log's records name.
+ * The node fetches missing files from peers piece by piece, and removes erased ones. The state machine cannot see files, so a node that
+ * proposes an order naming documents first waits until a majority of voters has them on disk (`replicate`). Then the loss of one disk cannot
+ * lose a document that the log names.
  */
 
 import type { RegisterState } from '#state-machine/entries/register-state.js';

@@ -1,7 +1,7 @@
 /**
  * Erases personal names and contacts from this node's disks. That data is stored in the ledger as detached bodies, and in the Raft entries
- * that carried the bodies. The replicated state drives the erasure, not the order itself, so a node that was killed or offline erases the
- * data later.
+ * that carried the bodies. A node erases what the replicated state marks as erased, and does not react to the erasure order itself. So a node
+ * that was killed or offline at the time of the order erases the data later.
  */
 
 import type { PersonalDataState } from '#state-machine/subscribers/personal-data.js';

@@ -1,10 +1,10 @@
 /**
  * Rebuilds a ledger whose database this program cannot open (`FormerLedger` in src/audit/storage.ts).
  *
- * The node abandons the old ledger only when a peer answers that it has every record. Otherwise, if all nodes were started like this at
- * once, each would install a snapshot from another one that also lacks the old records. Until then the node neither leads nor counts as
- * complete. The old ledger is removed once the new one is complete, durable, and agrees with a published checkpoint that covers everything
- * this node had cosigned.
+ * The node abandons the old ledger only when a peer confirms that the peer has every record. Otherwise, if no node could open its ledger,
+ * each would install a snapshot from a peer that also lacks the old records. Until a peer confirms, the node neither leads nor reports a
+ * complete ledger. The old ledger is removed once the new one is complete, durable, and agrees with a published checkpoint that covers
+ * everything this node had cosigned.
  */
 
 import type { FormerLedger, LedgerStore } from '#audit/storage.js';

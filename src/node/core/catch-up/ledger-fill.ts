@@ -4,7 +4,7 @@
  * tree before it is stored.
  *
  * The position at which to resume after a crash is saved now and then, and only once everything before it is durable: otherwise a power cut
- * could take away pieces but leave a position behind them, and nobody would ever fetch them again.
+ * could take away pieces while the saved position says that they are stored, and they would never be fetched again.
  */
 
 import { checkBody, checkBundle, checkTile, fillAfter, fillRun, missingRecords } from '#audit/fill.js';

@@ -1,9 +1,10 @@
 /**
- * Proves the replicated state at a published checkpoint from the genesis alone. A backup holds this state, and a restore begins with it.
+ * Verifies that a copy of the replicated state is the state at a published checkpoint, trusting only the genesis. A backup holds such a copy,
+ * and a restore begins with it.
  *
- * Entries are applied to a snapshot until the tree has the size of the checkpoint. If the roots then match, the records are the published
- * ones; one of them is the digest of the snapshot, so the state is the published one. The permitted signers follow from the genesis by
- * signed membership steps.
+ * Raft entries are applied to a snapshot of the state until the Merkle tree has the size of the checkpoint. If the two root hashes then
+ * match, the records are the published ones. One of those records holds the digest of the snapshot, which proves the state. The nodes that
+ * may sign the checkpoint follow from the genesis and the signed changes of membership.
  */
 
 import type { RecordedState } from '#audit/kept-snapshot.js';

@@ -1,9 +1,10 @@
 /**
- * Verifies the small snapshot that a lagging node installs: the replicated state and the edge of the tree as of one entry.
+ * Verifies the small snapshot that a lagging node installs: the replicated state and the right edge of the Merkle tree as of one Raft entry,
+ * without the old records.
  *
- * It is accepted on its proof alone: its state has the digest that a record names, a published checkpoint covers that record, and the
- * snapshot's tree is a prefix of that checkpoint's, which also continues the node's own tree. The record also proves the term of the last
- * entry, which becomes that of the log's base.
+ * The sender is not trusted. The snapshot is accepted if a record holds the digest of its state, a published checkpoint covers that record,
+ * and the checkpoint's tree extends both the snapshot's tree and this node's own. The record also proves the term of the snapshot's last
+ * entry, after which the node's Raft log then begins.
  */
 
 import { ledgerSnapshotFault } from '#audit/ledger.js';

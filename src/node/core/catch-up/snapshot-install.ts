@@ -1,4 +1,7 @@
-/** Installs a peer's verified state snapshot in the ledger's store. ../lifecycle.ts stops the node's components before, and starts new ones after. */
+/**
+ * Installs a peer's verified state snapshot in the ledger's store. ../lifecycle.ts stops the node's components before the installation, and
+ * starts new ones afterwards.
+ */
 
 import { filledPrefix, fillStart, missingRecords } from '#audit/fill.js';
 import { encodeKeptSnapshot } from '#audit/kept-snapshot.js';

@@ -1,7 +1,8 @@
 /**
  * Transfers leadership away from a leader that cannot write a time into log entries, because its clock serves no time or no peer confirms
  * that time. Cluster time is then frozen, and no node issues certificates. After a while the leader hands over to a node whose clock serves
- * time. If there is no such node, the leader stays, so that an operator's release can still be committed.
+ * time. If there is no such node, the leader stays, so that an operator's order to release a clock (`taactl clock release`) can still be
+ * committed.
  */
 
 import { NS_PER_S, type MonoNs } from '#base/time/types.js';

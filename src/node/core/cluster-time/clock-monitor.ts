@@ -1,9 +1,10 @@
 /**
- * Records every change of the clock's state as a node command, with the reason that the clock gave. Measuring and issuing stop without
- * waiting for the record, because sessions and issuance read the clock themselves.
+ * Records in the audit log every change of state of this node's clock, such as from synchronised to holdover, with the reason from the
+ * clock's event. If the clock stops serving time, the node stops auditing at once and does not wait for that record, because the code that
+ * measures TSAs and issues certificates reads the clock directly.
  *
- * When the clock's worker thread dies, the code that reads the clock reports a degraded state, and no event announces the change. If the
- * readings keep showing such a change, it is recorded without a reason.
+ * Some changes have no event: if the clock's worker thread dies, only the clock's readings show a worse state. So this file also watches the
+ * readings, and records a change without a reason if no event has explained it within half a second.
  */
 
 import { isServing } from '#clock/core/peer-relation.js';

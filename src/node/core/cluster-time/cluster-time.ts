@@ -1,11 +1,11 @@
 /**
- * Cluster time: the leader's stamp on every entry. It never goes back, and advances only while the leader's clock is synchronised or in
- * holdover. One node cannot make it jump: an advance that the leader's own oscillator does not account for needs a second node whose clock
- * agrees. The exception is a cluster with one voter, such as the survivor of a recovery.
+ * Computes cluster time, the *stamp* that the leader writes into every Raft entry. Cluster time never goes back, and advances only while the
+ * leader's clock is synchronised or in holdover. One node cannot make it jump: an advance that the leader's own oscillator does not account
+ * for needs a second node whose clock agrees. The exception is a cluster with one voter, such as the survivor of a recovery.
  *
- * The stamp is the *earliest* instant that the clock admits, so a deadline at that stamp has certainly been reached.
+ * The stamp is the *earliest* instant within the clock's error bound, so a deadline at that stamp has certainly been reached.
  *
- * While the leader gives no stamp, cluster time *stands still*: new entries repeat the time of the last one, which is then only a lower bound.
+ * While the leader gives no stamp, cluster time is *frozen*: new entries repeat the time of the last one, which is then only a lower bound.
  */
 
 import { scaleUp } from '#clock/core/bound.js';

@@ -1,7 +1,7 @@
 /**
  * Estimates the time of an event whose record cannot be committed yet. A clock that has just been disrupted serves no time, or has already
  * jumped. So the event is dated by the last reading before the disruption, carried forward on the oscillator with a rate error larger than
- * that of any real oscillator. Like the report of the fault, this date is the node's own claim, and not a guaranteed bound.
+ * that of any real oscillator. The result is only the node's own claim, and not a guaranteed bound.
  */
 
 import type { Happened } from '#state-machine/commands/commands.js';

@@ -1,9 +1,9 @@
 /**
  * Catches exceptions that one client's data triggers, so that such a bug does not crash the node. All sites run the same program, so a TSA
- * that fails over would otherwise crash one node after the other.
+ * that crashed one node would fail over to the next node and crash that one too.
  *
- * Only work that can be abandoned is contained: sessions, audits by token, queries, notices, mail and reports. After a throw in the tick, the
- * clock, storage, consensus or apply, the state that all clients share is unknown, so those stay fatal.
+ * Exceptions are caught only in work that can be abandoned: sessions, audits by token, queries, notices, mail and reports. After a throw in
+ * the tick, the clock, storage, consensus or apply, the state that all clients share is unknown, so those exceptions stay fatal.
  */
 
 import { safeText } from '#base/safe-text.js';

@@ -1,4 +1,7 @@
-/** Decides whether this node is ready for the purposes of Raft. A ready learner may become a voter, and a ready voter is preferred as the next leader. */
+/**
+ * Decides whether this node tells Raft that it is *ready*: its data is usable and it has applied nearly all committed entries. A ready
+ * standby may become a voter, and a ready voter is preferred as the next leader.
+ */
 
 import type { Member } from '#evidence/members/membership.js';
 

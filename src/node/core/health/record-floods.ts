@@ -1,6 +1,6 @@
 /**
- * Finds the devices that keep causing far more records than their policy implies. Every node keeps those records for ever. They are only
- * reported and never throttled, because SDKs answer a refusal by changing nodes, which causes further records.
+ * Finds the devices that keep causing far more records than their policy implies. Every node keeps those records for ever. The devices are
+ * only reported and never throttled, because an SDK that is refused changes nodes, which causes further records.
  */
 
 import { CborKeyPicker } from '#base/cbor/pick.js';

@@ -1,7 +1,7 @@
 /**
- * Chooses the Raft membership at start: the last applied configuration or, in a new cluster, the members of the genesis. The members' data
- * directories did not exist when the genesis was signed, so the directories' ids (incarnations) are unknown until the first leader records
- * them.
+ * Chooses the Raft membership at start: the last applied configuration or, in a new cluster, the members of the genesis. Raft also identifies
+ * each member by the random id of its data directory (`incarnation`). The directories did not exist when the genesis was signed, so their ids
+ * are unknown until the first leader records them.
  */
 
 import type { MembershipView } from '#state-machine/api.js';

@@ -1,6 +1,6 @@
 /**
- * Raises alarms about Raft participants, mostly on the leader: a disk has lost entries that it had acknowledged (which that node then
- * reports too), or a future voter does not catch up.
+ * Raises alarms, mostly on the leader, about the nodes that take part in Raft: a node has lost entries that it had acknowledged, or a standby
+ * that is to become a voter does not catch up. A node that has lost entries also raises the alarm itself.
  */
 
 import type { RaftEvent, RaftStatus } from '#raft/driver-api.js';

@@ -1,10 +1,10 @@
 /**
- * Reconciles the Raft membership with the members that administrators have ordered. The leader changes the Raft membership until it
- * matches, and has the result attested by a checkpoint. Every node tells the network who its peers are, and notices when it is no longer a
- * member itself.
+ * Reconciles the Raft membership with the members that administrators have ordered. The leader changes the Raft membership until the two
+ * match, and then records that a published checkpoint covers the new membership. Every node tells the network who its peers are, and notices
+ * when it is no longer a member itself.
  *
- * Nothing here is persisted: it is derived from the applied state, repeatedly, until both lists agree. A node that was down may learn from
- * a peer what its own log does not say yet: who joined meanwhile, or that it was removed.
+ * Nothing here is persisted: each next step is derived anew from the replicated state. A node that was down may learn from a peer what its
+ * own log does not say yet: who joined meanwhile, or that it was removed.
  */
 
 import type { StateMachine, MembershipView } from '#state-machine/api.js';

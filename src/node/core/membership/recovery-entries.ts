@@ -3,7 +3,8 @@
  * survivor had been elected in that term. The first is the record of the recovery, which every later member verifies again when it applies
  * it. The second is the configuration with the survivor as the only voter, in effect as soon as it is in the log.
  *
- * All earlier entries become committed with them, whether a majority had them or not. Entries that only the lost nodes had are lost.
+ * Committing these two entries also commits all earlier entries of the survivor, even those that no majority had stored. Entries that only
+ * the lost nodes had are lost.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

@@ -1,7 +1,7 @@
 /**
- * Supplies each device's list of time-stamping units to the state machine, which before state machine version 8 held only a hash of that
- * list. The leader takes the lists from its detached bodies, so that hosts which already share a unit become a group without anybody's
- * order.
+ * Migrates each device's list of time-stamping units into the replicated state, which held only a hash of that list before state machine
+ * version 8. The leader reads the lists from its detached bodies and proposes them, so that devices which already share a unit become a group
+ * without an order.
  */
 
 import { unitsToEnter } from '#state-machine/units.js';

@@ -1,7 +1,7 @@
 /**
- * Decides when the leader appends an entry to an idle Raft log. There are two reasons. Records that no checkpoint boundary follows, as
- * after bulk appends have stopped, need a checkpoint. And an audit whose deadline has passed gets its outcome only from the next entry,
- * even if the node that measured it is gone. A command that makes no record of its own serves both purposes.
+ * Decides when the leader appends an entry to an idle Raft log. There are two reasons. The newest records may not be covered by a checkpoint
+ * yet, and only a further entry starts one. And an audit whose deadline has passed gets its outcome only when the next entry is applied, even
+ * if the node that measured it is gone. The leader then proposes a command that makes no record of its own.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

@@ -1,7 +1,7 @@
 /**
- * The commands that this node proposes in its own name, and how long each is retried. Records of events are retried for long, because the
- * fact does not go away; commands that a caller waits for time out sooner. Restrictions and faults wait in the spool while they cannot be
- * committed.
+ * Proposes this node's node commands, and decides how long each is retried. A command that records an event is retried for a long time,
+ * because the event stays true; a command that a caller waits for times out sooner. Records of stops and faults wait in the spool while they
+ * cannot be committed.
  */
 
 import type {

@@ -1,7 +1,7 @@
 /**
- * Signs node commands with the log key and proposes them. From state machine version 6 on, a busy node collects commands for a moment and
- * proposes them as one signed batch, because each entry costs every node a synced write, a verification and several messages. A node with
- * few commands never waits.
+ * Signs node commands with the node's log key (its key for commands and checkpoints) and proposes them. From state machine version 6 on, a
+ * busy node collects commands for a moment and proposes them as one signed batch, because each entry costs every node a synced write, a
+ * verification and several messages. A node with few commands never waits.
  */
 
 import {

@@ -1,11 +1,11 @@
 /**
- * The spool: a bounded queue in a synced file, in which the records of restrictions and faults wait while nothing can be committed.
- * Restrictions and faults take effect at once, and are recorded afterwards. Once a leader is known, its records are proposed in order, each
- * with the time of its event, and the state machine marks them `delayed`.
+ * The spool: a bounded queue in a synced file, in which the records of stops and faults wait while nothing can be committed. Stops and faults
+ * take effect at once, and are recorded afterwards. Once a leader is known, the spooled records are proposed in order, each with the time of
+ * its event, and the state machine marks them `delayed`.
  *
- * Invariants: a record leaves the queue only when the state machine has answered for it. A record with an unknown result is proposed again
- * under the same nonce, which the state machine remembers, so it is recorded exactly once, even after a crash between the commit and the
- * clearing of the file. Records that do not fit are counted, and the count is recorded. The events of the clock are recorded in the order
+ * Invariants: a record leaves the queue only when the state machine has accepted or refused it. A record with an unknown result is proposed
+ * again under the same nonce, which the state machine remembers, so it is recorded exactly once, even after a crash between the commit and
+ * the clearing of the file. Records that do not fit are counted, and the count is recorded. The events of the clock are recorded in the order
  * in which they happened.
  */
 

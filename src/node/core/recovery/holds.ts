@@ -3,8 +3,8 @@
  * cannot record a hold, so each node derives the holds from the log: a device is held until, after the recovery, people have signed its
  * release from a stop or its registration.
  *
- * A device that has been audited since the recovery is not held either. That spares reading the log in the usual case, and lets the
- * devices of a cluster that an earlier release recovered long ago go on working.
+ * A device that has been audited since the recovery is not held either. That exception usually makes reading the log unnecessary. It also
+ * keeps devices working in a cluster that was recovered long ago, by a program version without holds.
  */
 
 import type { Ledger } from '#audit/ledger.js';

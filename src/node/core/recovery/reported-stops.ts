@@ -1,6 +1,6 @@
 /**
- * Remembers the stop orders that devices have reported to this node after a loss of records. Memory is enough, because a refused device
- * tries again at one node after the other, and reports its stop each time.
+ * Remembers the stop orders that devices have reported to this node after a loss of records. They need not be saved to disk, because a
+ * refused device tries again at one node after the other, and reports its stop each time.
  */
 
 import type { StateMachineEvent } from '#state-machine/api.js';

@@ -1,6 +1,6 @@
 /**
- * Refuses audits while the survivor of a recovery is the only member. The survivor can publish checkpoints alone, but a receipt verifies
- * only with the time-stamp of a second node.
+ * Refuses audits while the survivor of a recovery is the only member. The survivor can publish checkpoints alone, but a verifier accepts a
+ * receipt only if a second node has also cosigned its checkpoint with a time stamp.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

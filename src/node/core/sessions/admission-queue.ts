@@ -1,9 +1,9 @@
 /**
- * The admission queue for clients, from Hello to the verdict of their first audit. Each admission costs commits, signatures and a
- * checkpoint on all nodes. After a power cut all clients come at once, and would starve consensus and the established sessions. So only a
- * few are admitted at a time; the others wait in the queue, or are each given their own time to come back.
+ * Limits how many TSAs a node admits at once. An admission lasts from a TSA's Hello message to the verdict of its first audit. Each admission
+ * costs commits, signatures and a checkpoint on all nodes. After a power cut all TSAs come at once, and would starve consensus and the
+ * established sessions. So only a few are admitted at a time; the others wait in the queue, or are each given their own time to come back.
  *
- * Invariant: every client that enters either begins or is turned away, exactly once, unless it has left before.
+ * Invariant: every TSA that enters the queue is either admitted or turned away, exactly once, unless it disconnects first.
  */
 
 import {

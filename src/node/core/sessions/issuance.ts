@@ -1,7 +1,7 @@
 /**
- * Takes the steps of an audit that only the measuring node can take: confirm, sign and issue, or void. The next step follows from
- * replicated state alone (src/state-machine/audits/issuance.ts); this file remembers only which steps are under way, so that a restart at any
- * point continues from the log.
+ * Takes the steps of an audit that only the measuring node can take: it confirms the measurement, then signs and issues the certificate, or
+ * else declares the measurement void. The next step follows from replicated state alone (src/state-machine/audits/issuance.ts); this file
+ * remembers only which steps are under way, so that a restart at any point continues from the log.
  */
 
 import type { StateMachine, IssuanceStep } from '#state-machine/api.js';

@@ -1,6 +1,6 @@
 /**
- * Records in the audit log when the TAA's staff read other people's data. Some programs read all day, so a person's first read in an hour
- * is recorded at once, and the further reads of that hour as one count.
+ * Records in the audit log when the TAA's staff read other people's data. A program may read all day with a person's credentials, so a
+ * person's first read in an hour is recorded at once, and the further reads of that hour as one count.
  *
  * A node that is cut off from the others still answers reads, but cannot commit their records. The node keeps those reads in memory, and
  * proposes them again until they are committed. The spool cannot keep them on disk, because the state machine accepts no delayed `logRead`.

@@ -1,9 +1,9 @@
 /**
- * Renders a notice for a subscriber from the log: the notice, the record that it is about, and their detached bodies. Anything that has
- * been erased meanwhile is left out. What this node has yet to fetch is never left out: the notice waits for it.
+ * Renders a notice for a subscriber from the log: the notice, the record that it is about, and their detached bodies. Anything that has been
+ * erased meanwhile is left out. If this node has yet to fetch one of these parts from its peers, the notice waits for that part.
  *
- * If a bug keeps a notice from being worded, its bare facts are sent. A notice that waited would hold up later ones, such as that of a stolen
- * key, and one that was passed over would count as acknowledged with the next.
+ * If a bug keeps a notice from being worded, its bare facts are sent. Holding the notice back would delay later notices, such as that of a
+ * stolen key. Skipping it would lose it, because acknowledging a notice also acknowledges all earlier ones.
  */
 
 import type { DetachedBody } from '#audit/types.js';

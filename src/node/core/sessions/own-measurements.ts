@@ -1,6 +1,7 @@
 /**
- * Remembers which clock measurements this process made itself. The log says who measured, but not who proposed the entry: an attacker with
- * the keys of another node could otherwise make this node confirm and sign what it never measured.
+ * Remembers which clock measurements this process made itself. The log names the measuring node, but does not prove that this node proposed
+ * the entry. Without this memory, an attacker with the keys of another node could make this node confirm and sign a measurement that it never
+ * made.
  */
 
 import { encodeCommand } from '#state-machine/commands/commands.js';

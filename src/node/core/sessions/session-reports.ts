@@ -1,7 +1,7 @@
 /**
- * Proposes for the log the reports that a device sends in its session, and tells the device what is recorded about its units, its reports
- * and the end of its service. That message is the only acknowledgement of a report, except for a token list, which gets the proof of its
- * record.
+ * Proposes for the log the reports that a device sends in its session, such as faulty tokens and token lists. It then sends the device a
+ * message with what is on record: the device's units, its reports and the end of its service. That message is the only acknowledgement of a
+ * report, except that a token list is acknowledged with the proof of its record.
  */
 
 import type { StateMachine } from '#state-machine/api.js';

@@ -2,8 +2,8 @@
  * The client sessions of this node. It opens them for callers that the replicated state admits, gives them the components that a
  * measurement needs, and ends them all when the node stops serving.
  *
- * Every call into a session passes its error boundary. A session that throws is closed, because it might otherwise miss a stop order; the
- * Welcome of the next session states the stop.
+ * An exception in a session is caught, and that session is closed, because it might otherwise miss a stop order. The Welcome message of the
+ * client's next session states any stop in force.
  */
 
 import type { StateMachineEvent } from '#state-machine/api.js';

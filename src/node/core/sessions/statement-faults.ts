@@ -1,6 +1,6 @@
 /**
- * Says what is wrong with a statement that a client has signed, for whoever writes a client without the SDK. It only explains a refusal:
- * src/evidence/device-statements.ts decides. No text of the client is repeated.
+ * Explains why a statement that a client has signed was refused, for developers who write a client without the SDK.
+ * src/evidence/device-statements.ts makes the decision. The explanation never quotes the client's text.
  */
 
 import { equalBytes } from '#base/bytes.js';

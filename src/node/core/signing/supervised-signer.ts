@@ -5,7 +5,7 @@
  * Invariants:
  *  - Every request is answered once, within the deadlines of ./token-queue.ts.
  *  - A signature is passed on only if it verifies with the key that the log names for this node.
- *  - After any failure a key is *unavailable*: requests fail at once, until a probe is signed correctly and in time.
+ *  - After any failure a key is *unavailable*: requests fail at once, until a test message is signed correctly and in time.
  */
 
 import { bytesOf } from '#base/bytes.js';

@@ -3,9 +3,10 @@
  * the clock's offset becomes and how many tokens that costs, never whether the interval is true
  * (src/state-machine/token-audits/verdict.ts).
  *
- * A request that is sent a time `lead` before a whole second asks one question: has the TSA's second begun? If not, TSA − TAA is below
- * `lead`; if so, it is above `lead` minus the round trip. The first two questions enclose the offset that the last audit found, which is
- * enough for a steady clock, and a third one catches a clock that has drifted a little. Otherwise each further question halves the interval.
+ * A token may state only whole seconds. So a request that is sent a time `lead` before a whole second tests one thing: has that second
+ * already begun on the TSA's clock? If not, the offset TSA − TAA is below `lead`; if so, it is above `lead` minus the round trip. The first
+ * two requests test either side of the offset that the last audit found, which is enough for a steady clock, and a third catches a clock that
+ * has drifted a little. Each further request halves the interval.
  */
 
 import { max } from '#base/time/arithmetic.js';

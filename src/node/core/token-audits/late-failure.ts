@@ -1,9 +1,10 @@
 /**
- * Holds back an old failed audit by token while the state machine would mistake it for a new one. The state machine treats a failure as new
- * while the checkpoint that the audit names is recent, and then compares its tokens with cluster time. If all sites stopped before the next
- * record, that checkpoint still counts as recent after the outage, and the TSA would seem to be behind by the whole outage.
+ * Delays the proposal of a failed audit by token that was measured before an outage, while the state machine would mistake it for a new
+ * failure. Each such audit names a checkpoint. While that checkpoint counts as recent, the state machine compares the audit's tokens with the
+ * current cluster time. If all sites stopped before the next record, the checkpoint still counts as recent after the outage, and the TSA
+ * would seem to be behind by the whole outage.
  *
- * Invariant: an old failure is proposed only when apply will record it as delayed, under its own date.
+ * Invariant: an old failure is proposed only when the state machine will record it as delayed, under its own date.
  *
  *   true time    ─ checkpoint ── fail, all sites stop ── … ── sites start ── two minutes ── delayedFailure
  *   recent          [───────────────────────────────────────────────────────────────]

@@ -1,5 +1,5 @@
 /**
- * Decides which node audits a TSA by token next. Every node derives the same order of nodes from the replicated state, so no coordination
+ * Decides which node audits a TSA by token next. Every node derives the same sequence of nodes from the replicated state, so no coordination
  * is needed. The first node begins when the audit is due. Each further node begins if no audit was recorded during the turns of the earlier
  * nodes.
  */

@@ -1,6 +1,6 @@
 /**
  * Begins this node's audits by token when ./schedule.ts gives this node the turn, and proposes the results. From there on, such audits are
- * confirmed and certified like all others. A failure waits in the spool until it is recorded; a restart needs nothing else.
+ * confirmed and certified like all others. A failed audit waits in the spool until it is recorded. Nothing else has to survive a restart.
  */
 
 import type { StateMachineEvent } from '#state-machine/api.js';

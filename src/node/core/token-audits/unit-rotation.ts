@@ -1,7 +1,7 @@
 /**
- * Decides which time-stamping units behind one URL a node should measure. A load balancer chooses the unit that answers, so a node can only
- * ask again. A registered unit may be retired or not yet in use, so tokens are spent only on units that answered lately or are new.
- * Times are monotonic. After a restart all units count as new.
+ * Decides which time-stamping units behind one URL a node should measure. A load balancer chooses the unit that answers, so a node can reach
+ * a particular unit only by repeating its request. A registered unit may be retired or not yet in use, so the node repeats requests only for
+ * units that answered lately or are new. Times are on the monotonic clock. After a restart all units count as new.
  */
 
 import type { Judgement } from '#state-machine/model.js';

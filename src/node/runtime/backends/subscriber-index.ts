@@ -1,7 +1,8 @@
 /**
- * Lets a node answer questions about one subscriber's past: the events that concern it (`Concern`), its monthly reports with their notes
- * and background, all time-stamping units that its devices ever had, and the notices delivered to it. The replicated state drops old items,
- * and searching ten years of log is slow. So the first query searches the whole history once, and later queries read only the new records.
+ * Lets a node answer questions about one subscriber's past: the events that concern it (`Concern`), its monthly reports with their notes and
+ * the facts from the log that their pages need, all time-stamping units that its devices ever had, and the notices delivered to it. The
+ * replicated state drops old items, and searching ten years of log is slow. So the first query searches the whole history once, and later
+ * queries read only the new records.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';

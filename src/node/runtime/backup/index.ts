@@ -1,7 +1,7 @@
 /**
- * `taad backup`: copies a node's ledger, state and documents, up to its newest published checkpoint, into a directory. It runs as a
- * separate process that only reads the node's files, so it can neither slow the node's thread nor crash it. The node's votes and its
- * witness file are not copied, because no node may ever run on an old copy of them.
+ * `taad backup`: copies a node's ledger, state and documents, up to its newest published checkpoint, into a directory. It runs as a separate
+ * process that only reads the node's files, so it can neither slow nor crash the node. The node's votes and its witness file are not copied,
+ * because no node may ever run on an old copy of them.
  */
 
 import { existsSync } from 'node:fs';

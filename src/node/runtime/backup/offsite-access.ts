@@ -1,7 +1,7 @@
 /**
- * Checks that the site's safe (`taad fill-safe`) holds the credentials that the off-site backup uses. The node may not read those
- * credentials, and the off-site run may not read the note about the safe. So the run and `taad fill-safe` each leave a salted, slow hash of
- * the credentials, and the node compares the hashes.
+ * Checks that the site's safe (`taad fill-safe`) holds the credentials that the off-site backup uses. The node has no permission to read
+ * those credentials, and `taad offsite` has none to read the file that lists the safe's contents (./safe-note.ts). So `taad offsite` and
+ * `taad fill-safe` each leave a salted, slow hash of the credentials, and the node compares the hashes.
  */
 
 import { pbkdf2 } from 'node:crypto';

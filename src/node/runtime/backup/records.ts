@@ -1,7 +1,7 @@
 /**
- * Records backups in the log. `taad backup` has no key and no connection, so it leaves a marker file in the data directory. The node
- * submits it as a node command, and deletes it once the state machine has answered. A crash in between may duplicate the record, but never
- * loses it.
+ * Records backups in the log. `taad backup` has no key and no connection, so it leaves a marker file in the data directory. The node proposes
+ * the file's contents as a node command, and deletes the file once the state machine has accepted or refused that command. A crash in between
+ * may duplicate the record, but never loses it.
  */
 
 import { rm } from 'node:fs/promises';

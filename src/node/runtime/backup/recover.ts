@@ -1,11 +1,12 @@
 /**
  * `taad recover`: continues a cluster that has permanently lost its majority, from one stopped member. First the member's state is printed
- * (`outline`). An administrator orders the recovery for exactly that state, and members' keys allow it (taactl recovery …). Then the
- * recovery is appended to the log in one synced, atomic batch.
+ * (`outline`). An administrator orders the recovery for exactly that state, and a quorum of the members' keys signs the recovery file (taactl
+ * recovery …). Then the recovery is appended to the log in one synced, atomic batch.
  *
  * The command refuses a running node (its directory is locked), a node with a damaged Raft log, a directory of another cluster or node, a
- * file made for another state or allowed by too few keys, a node that lacks records that it knows to be published, and a second run. A node
- * that was still fetching old records is refused unless the operator brings those records later, or gives them up.
+ * recovery file that was made for another state or signed by too few keys, a node that lacks records that it knows to be published, and a
+ * second run. A node that was still fetching old records is refused unless the operator accepts that those records are missing, for now or
+ * for good.
  */
 
 import { randomBytes } from 'node:crypto';

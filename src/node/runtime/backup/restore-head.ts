@@ -2,8 +2,8 @@
  * Decides which records `taad restore --head-only` takes from a backup. The next audit needs the replicated state and no old record, so
  * only the newest records are restored. The ordinary catch-up later fetches the older records from a member that restores everything.
  *
- * Invariant: the operator has declared that every record that is left out also exists in a second copy. All newer records are verified
- * here, because one damaged file would lose them for good.
+ * Invariant: a record is left out only if the operator has declared (`--second-copy`) that an independent copy of the log holds it too. All
+ * newer records are verified here, because one damaged file would lose them for good.
  */
 
 import { existsSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Supplies the pieces of a backup to a restore. A damaged piece is recomputed, or taken from a further backup or an archive. None of these
- * is trusted: tiles and bundles are proved against the backup's checkpoint, bodies and documents by their hashes, and older checkpoints by
- * their signatures and roots. Only what the backup's head names is looked for, so nothing comes back that was erased before it.
+ * Supplies the files of a backup to a restore. A damaged file is recomputed, or taken from a further backup or an archive. No source is
+ * trusted: tiles and bundles are proved against the backup's checkpoint, bodies and documents by their hashes, and older checkpoints by their
+ * signatures and roots. Only the data that the backup's `head` file names is looked for, so an older copy cannot bring back erased data.
  */
 
 import { existsSync } from 'node:fs';

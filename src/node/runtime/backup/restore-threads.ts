@@ -1,6 +1,7 @@
 /**
- * Prepares the bundles of a backup on every core, ahead of the thread that writes them. The threads only save time: a bundle that none of
- * them delivers, because it is damaged or because a thread has failed, takes the ordinary way through ./restore-pieces.ts.
+ * Checks and compresses the bundles of a backup in worker threads, ahead of the thread that writes them during a restore. The workers only
+ * save time: a bundle that none of them delivers, because it is damaged or because a thread has failed, takes the ordinary way through
+ * ./restore-pieces.ts.
  */
 
 import { availableParallelism } from 'node:os';

@@ -1,7 +1,7 @@
 /**
- * `taad restore`: creates a data directory from a backup, trusting only what the configured genesis proves. The result is never the
- * original node, which may have voted and signed since. It either joins under a new name or, if every site is lost, becomes the survivor of
- * a recovery (./recover.ts), and does not start before that.
+ * `taad restore`: creates a data directory from a backup, trusting only what the configured genesis proves. The restored node never resumes
+ * as the original node, which may have voted and signed since the backup. It does not start until it either joins under a new name or, if
+ * every site is lost, becomes the survivor of a recovery (./recover.ts).
  */
 
 import { join, resolve } from 'node:path';

@@ -1,7 +1,7 @@
 /**
  * Reads and writes the file in which `taad fill-safe` notes what it wrote to, and read back from, the removable medium that is kept in the
- * site's safe. That command needs no log and records nothing, so the next backup reports the copy. The file lies beside the configuration,
- * because the data directory may not exist yet.
+ * site's safe. That command does not write to the audit log, so the log learns of the filled safe only with the next backup. The file lies
+ * beside the configuration, because the data directory may not exist yet.
  */
 
 import { readFileSync, statSync } from 'node:fs';

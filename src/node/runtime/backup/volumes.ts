@@ -1,7 +1,7 @@
 /**
- * Finds out to which volume a backup would be written. A mount point is an ordinary directory while nothing is mounted there, so a copy
- * would succeed on the wrong volume. Only device numbers show the difference: in the sandbox of a systemd unit, the table of mounts lists
- * every writable directory.
+ * Finds out to which volume a backup would be written. A mount point is an ordinary directory while nothing is mounted there, so a copy would
+ * succeed on the wrong volume. This file compares device numbers. The table of mounts is of no use, because in the sandbox of a systemd unit
+ * it lists every writable directory.
  */
 
 import { existsSync, readdirSync, readFileSync, realpathSync, statfsSync, statSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Binds the listen ports briefly before anything else runs. A failing start is restarted endlessly, and each time the clock would poll its
- * references and spool records that are never committed, until the spool is full.
+ * Binds the listen ports briefly before anything else runs, so that a port in use fails the start before the clock is started. A node whose
+ * start fails is restarted endlessly. Each time, its clock would otherwise poll the references and add records to the spool, until the spool
+ * is full.
  */
 
 import { createServer } from 'node:net';

@@ -2,8 +2,8 @@
  * Asks the mail server whether it would take mail for an address, and never sends DATA. So the question is safe for the real address of a
  * subscriber: no server can mistake it for an empty message.
  *
- * Nodemailer's way to send mail always goes on to DATA. Its one public way to send a single command is the handler of a custom login method,
- * so the envelope is sent as a second "login".
+ * Nodemailer's call for sending mail always goes on to DATA. Its only public hook for single SMTP commands is a custom login method, so this
+ * file sends MAIL FROM and RCPT TO as a second "login".
  */
 
 import { createRequire } from 'node:module';

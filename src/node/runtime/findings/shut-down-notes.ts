@@ -1,6 +1,7 @@
 /**
- * Keeps a note for each TSA that its owner has shut down, until the TSA connects or is certified again, or is retired. Such a TSA has not
- * lost the service. The notes are kept on disk, because a restarted node does not apply the record of the shutdown again.
+ * Keeps a note for each TSA that its owner has shut down, until the TSA connects or is certified again, or is retired. The note keeps the
+ * node from counting such a TSA among those that the TAA fails to serve. The notes are kept on disk, because a restarted node does not apply
+ * the record of the shutdown again.
  */
 
 import { calledOff } from '../../core/health/check-alarm.js';

@@ -1,9 +1,10 @@
 /**
  * Finds damage in a node's ledger and documents, reports it, and has it repaired. A scrub reads everything once in each period, bundle by
- * bundle, each with its tiles, bodies, checkpoints and documents. Pieces at which another read has failed are examined at once.
+ * bundle, each with its tiles, bodies, checkpoints and documents. Data that the node has failed to read during its other work is examined at
+ * once.
  *
- * A damaged value is overwritten. A damaged table needs a rebuild (./pending-rebuild.ts), after which a quick pass of the scrub fetches
- * what the new ledger lacks.
+ * A damaged value is overwritten with a sound copy. A damaged database table needs a rebuild of the ledger (./pending-rebuild.ts), after
+ * which a quick pass of the scrub fetches what the new ledger lacks.
  */
 
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';

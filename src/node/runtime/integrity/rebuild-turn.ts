@@ -1,7 +1,7 @@
 /**
- * Lets only one node at a time leave the cluster to rebuild its ledger. A node goes once every other voter has agreed within one round of
- * requests. Of two nodes that wait, the one whose name sorts first goes first. A node that agrees abandons its own round, so two nodes can
- * never hold each other's consent.
+ * Lets only one node at a time leave the cluster to rebuild its ledger. A node asks all other voters for consent, and leaves once all have
+ * agreed within one round of requests. Of two nodes that wait, the one whose name sorts first goes first. A node that agrees abandons its own
+ * round, so two nodes can never hold each other's consent.
  */
 
 export interface TurnDeps {

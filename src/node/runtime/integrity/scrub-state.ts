@@ -1,7 +1,7 @@
 /**
- * The progress of the scrub, and the damage that it knows of, in the file `scrub` of the data directory: JSON, sealed like a value of the
- * ledger. If the file is missing, a new pass begins. If it is damaged, that pass is due at once, because it may have listed damage.
- * Times are POSIX ms of the host.
+ * Stores the progress of the scrub, and the damage that it has found, in the file `scrub` of the data directory: JSON with a checksum. If the
+ * file is missing, a new pass over the data begins. If the file is damaged, the whole pass is due at once, because the file may have listed
+ * damage. Times are POSIX ms of the host.
  */
 
 import { readFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Rotates the issuing key of a running node. A new key waits as `issuing.next.key` until an order puts it in force; from that entry on the
- * node signs with it, without a restart. Its file then replaces the old one, which is destroyed, and the node records the destruction.
+ * Rotates the *issuing key*, with which a running node signs audit certificates. A new key waits as `issuing.next.key` until an order puts it
+ * in force; once that order is applied, the node signs with the new key, without a restart. The new key's file then replaces the old key's
+ * file, which is destroyed, and the node records the destruction.
  */
 
 import { join } from 'node:path';

@@ -1,8 +1,8 @@
 /**
  * Runs a worker thread that opens the node's own keys. Decrypting takes most of a second, which would delay a leader's heartbeats.
  *
- * The worker reads files, and `process.exit` would wait for a worker whose read hangs. So the worker runs in the queue of reads of the
- * node's key files, which the process checks for hanging reads when it exits.
+ * The worker reads files, and `process.exit` would wait for a worker whose read hangs. So the worker runs as a job in the queue that reads
+ * the node's key files (src/platform/files/read-lane.ts). The process checks that queue for a hanging read before it exits.
  */
 
 import { once } from 'node:events';

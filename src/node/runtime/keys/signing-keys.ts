@@ -1,4 +1,7 @@
-/** The issuing and log keys of a running node: each is in a file, or on a PKCS#11 token that a signer process speaks to. */
+/**
+ * Opens a running node's issuing key (for audit certificates) and log key (for node commands and checkpoints). Each is in a file, or on a
+ * PKCS#11 token that is reached through a child process.
+ */
 import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
 import type { KeyInUse } from '#state-machine/members/node-report.js';

@@ -1,4 +1,7 @@
-/** The part of `taad --check-config` that tests the keys on PKCS#11 tokens. A node starts without those keys, so only this check shows a mistake early. */
+/**
+ * The part of `taad --check-config` that tests the keys on PKCS#11 tokens. A node starts even if those keys are unusable, so only this check
+ * shows a mistake early.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { equalBytes } from '#base/bytes.js';

@@ -1,7 +1,7 @@
 /**
- * Finds broken links between members, including those that consensus does not use now. A link that loses only large packets passes
- * heartbeats and pings, so every node sends each peer a small report on the control lane and a large probe on the append lane. A report
- * says what its sender receives, so that every node knows the links of the whole cluster.
+ * Finds broken links between members, including links that consensus does not use at present. A link that loses only large packets passes
+ * heartbeats and pings, so every node sends each peer a small report on the control lane and a large probe on the append lane. A report says
+ * what its sender receives, so that every node knows the links of the whole cluster.
  *
  * Delays are counted in checks and not in seconds: a pause of this process must not look like a fault of the network.
  */

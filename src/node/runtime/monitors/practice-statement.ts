@@ -1,6 +1,7 @@
 /**
- * Checks that the TAA policy (practice statement) is publicly readable and states what is in force. Apply can see neither files nor web
- * servers, so each node checks the version in the register, the values that it states, and the page at its URL.
+ * Checks that the TAA policy (practice statement) is publicly readable and states the settings that are in force. The state machine can see
+ * neither files nor web servers, so each node checks the version in the register, the values that this version states, and the published web
+ * page.
  */
 
 import { SINGLE_SIGNATURE } from '#state-machine/approval/approvals.js';

@@ -1,7 +1,7 @@
 /**
- * Checks that this node's work advances, whatever may hold it up, and raises DISK_STALLED, DISK_SLOW or WORK_STALLED otherwise. The
- * monitor also tells the peers what this node can contribute to the service, so that the leader can work out which sites may fail. It only
- * changes what operators are told: elections and repairs do not depend on it.
+ * Checks that this node's work advances, whatever may hold it up, and raises DISK_STALLED, DISK_SLOW or WORK_STALLED otherwise. The monitor
+ * also tells the peers what this node can contribute to the service, so that the leader can work out which sites the service could do
+ * without. The monitor only changes what operators are told: elections and repairs do not depend on it.
  */
 
 import type { ClockStatus, PeerStatus } from '#clock/index.js';

@@ -1,4 +1,7 @@
-/** Raises an alarm while the disk has no room for the second copy that the rebuild of a damaged ledger needs. That is long before the disk is full. */
+/**
+ * Raises an alarm while the disk has no room for the second copy that the rebuild of a damaged ledger needs. The alarm therefore comes long
+ * before the disk is full.
+ */
 
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';

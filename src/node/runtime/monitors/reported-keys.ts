@@ -1,4 +1,7 @@
-/** Warns of signing keys that were reported as stolen but still work. `taactl key compromise` warns too, but may be killed between its two orders. */
+/**
+ * Warns of a person's signing key that was reported as stolen, but still works because the person is not suspended. `taactl key compromise`
+ * submits the report and the suspension as two orders. It gives the same warning, but may be killed between those orders.
+ */
 
 import type { StateMachine } from '#state-machine/api.js';
 import { keepsReportedKey } from '#evidence/members/people.js';

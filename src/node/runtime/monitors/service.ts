@@ -1,7 +1,8 @@
 /**
- * Raises SERVICE_LOST for the operator when the TSAs have lost their leases, counts which sites the TSAs can reach, and knows which TSAs
- * report that they refuse their customers. Every part of a node may work while a firewall keeps all TSAs away, so this monitor judges the
- * result. It never makes the node unready, because a load balancer would then keep the TSAs away, and they could never be served again.
+ * Raises SERVICE_LOST for the operator when the TSAs have lost their leases, counts which sites the TSAs can reach, and tracks which TSAs
+ * report that they refuse their customers. Every part of a node may work while a firewall keeps all TSAs away, so this monitor looks at the
+ * leases and not at the node's parts. It never makes the node unready (`/readyz`), because a load balancer would then keep the TSAs away, and
+ * they could never be served again.
  */
 
 import { calledOff } from '../../core/health/check-alarm.js';

@@ -1,6 +1,6 @@
 /**
- * Checks that this node could start again. A running node needs neither its key files nor a new file, so their loss would otherwise show
- * at the next restart, perhaps at all sites at once.
+ * Checks that this node could start again. A running node does not read its key files again and need not create files. So a lost key file, or
+ * a directory that is no longer writable, would otherwise show only at the next restart, perhaps at all sites at once.
  */
 
 import { rm, stat, writeFile } from 'node:fs/promises';

@@ -1,5 +1,5 @@
 /**
- * A node's NTP service: it runs the NTP thread, hands out the devices' keys, and puts each day's usage on record.
+ * A node's NTP service: it runs the NTP thread, hands out the devices' keys, and records a summary of each day's usage in the audit log.
  *
  * Usage is saved once a minute and at a clean stop, so a crash loses at most a minute of it. A crash between a summary's commit and
  * the next save records that summary twice; reports count it once.

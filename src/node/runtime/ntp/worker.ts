@@ -1,6 +1,6 @@
 /**
- * A node's NTP thread. It reads the clock from shared memory and reports once a second, however many datagrams arrive. A flood
- * therefore never reaches the thread that sends Raft's heartbeats.
+ * A node's NTP thread. It reads the clock from shared memory, and sends the main thread one message a second, however many datagrams arrive.
+ * A flood therefore never reaches the thread that sends Raft's heartbeats.
  */
 
 import { getPriority, setPriority } from 'node:os';

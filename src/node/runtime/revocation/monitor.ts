@@ -1,7 +1,7 @@
 /**
- * Tells the operator that a CA has revoked a time-stamping unit. Whoever stole a unit's key leaves the CRL out of forged documents, so the
- * holders of documents learn of the theft only once the TAA has recorded it. The monitor orders nothing by itself: people decide whether a
- * key was stolen.
+ * Tells the operator that a CA has revoked a time-stamping unit. A forger with a unit's stolen key would not attach the CRL to forged
+ * documents, so the holders of documents learn of the theft only once the TAA has recorded it. The monitor submits no order: people decide
+ * whether a key was stolen.
  */
 
 import { once } from 'node:events';

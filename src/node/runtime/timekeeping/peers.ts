@@ -3,7 +3,8 @@
  * The agreed keys go only to the clock's thread.
  *
  * The clock compares itself with the configured peers until this node is a member, and then only with the members. A member that is not in
- * the configuration is reached at the address in its order, and one that has moved at the address that it has announced.
+ * the configuration is reached at the address in the order that added it. A member that has moved is reached at the address that it has
+ * announced.
  */
 
 import { isDeepStrictEqual } from 'node:util';

@@ -1,6 +1,6 @@
 /**
- * Gives the clock the limits of the cluster's policy: `taaAlarm` for holdover, and `taaStop`, at which the clock stops serving time. The
- * policy also says whether a frequency standard may carry the clock.
+ * Gives the node's clock the policy's limits on its error bound: `taaAlarm`, above which the clock is in holdover, and `taaStop`, at which it
+ * stops serving time. The policy also says whether the clock may rely on a frequency standard while the reference is silent.
  */
 
 import type { ClusterPolicy } from '#state-machine/model.js';

@@ -1,5 +1,5 @@
 /**
- * The one definition of "safe to restart". `taactl node list`, the upgrade guide and the Ansible role all show what the leader computes
+ * Decides whether a site is safe to restart. `taactl node list`, the upgrade guide and the Ansible role all show what the leader computes
  * here. A site is safe to restart if the service can do without it, and its clocks would resynchronise within minutes, even after a reboot.
  */
 

@@ -1,7 +1,7 @@
 /**
- * Merges requests for peer rounds, in which the clock compares itself with the clocks of the other nodes. A busy node asks after every
- * measurement, and each request wakes the clock's thread and costs datagrams to and from every peer. Rounds confirm all measurements that
- * ended before them, so one request can stand for many.
+ * Merges requests for peer rounds, in which the clock compares itself with the clocks of the other nodes. A node asks for such rounds after
+ * every measurement of a TSA, to confirm that its own clock was right. Each request wakes the clock's thread and costs datagrams to and from
+ * every peer. Rounds confirm all measurements that ended before them, so one request can stand for many.
  */
 
 /** Shorter than a busy node holds back its commands anyway (src/node/core/proposing/signed-proposals.ts). */

@@ -2,7 +2,7 @@
  * Writes an archive (./layout.ts). The steps of an export, and what holds if it is killed or the disk fills after each:
  * 1. UNFINISHED is written. From now on no verifier calls the archive complete.
  * 2. Missing or wrong files are written atomically. The old `checkpoint`, if there is one, still has all its files.
- * 3. SHA256SUMS is replaced, and then `checkpoint`. The new one has all its files.
+ * 3. SHA256SUMS is replaced, and then `checkpoint`. All files that the new checkpoint needs now exist.
  * 4. What only the old checkpoint needed is removed, as are erased bodies, and last UNFINISHED.
  */
 

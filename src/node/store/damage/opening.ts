@@ -1,6 +1,6 @@
 /**
- * Deals with a database that does not open, because its list of tables (`CURRENT`, `MANIFEST`) is damaged or a listed table is lost. All
- * work is done on hard links in `ledger/trial/`, which is removed before and after each use.
+ * Makes a readable copy of a ledger database that does not open because its list of tables (`CURRENT`, `MANIFEST`) is damaged or a listed
+ * table is lost. All work is done on hard links in `ledger/trial/`, which is removed before and after each use.
  */
 
 import { mkdir, readdir, rm, unlink } from 'node:fs/promises';

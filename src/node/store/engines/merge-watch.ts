@@ -1,8 +1,8 @@
 /**
  * Detects failed merges (compactions) in RocksDB. RocksDB retries a failed merge every second and tells no caller. New tables then pile up,
- * until every write hangs. Reads may never notice the damage, because it can lie in a value that was overwritten. So a merge that fails on
- * a volume with enough space fails the next write, as it does in LevelDB. Only a table that the merge could not read leads to a rebuild
- * (../damage/rebuild.ts). A quota, for example, does not.
+ * until every write hangs. Reads may never notice the damage, because it can lie in a value that was overwritten. So if a merge fails
+ * although the volume has enough space, this file makes the next write fail, as LevelDB does by itself. The ledger is rebuilt
+ * (../damage/rebuild.ts) only if the merge could not read a table, and not for another cause, such as a disk quota.
  */
 
 import type { StatsFs } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * One file of the journal. It is opened with O_DSYNC, so a write returns once it is on disk, and there is only one call and one error to
- * check.
+ * Writes one file of the journal (./journal.ts) in *frames*, one frame for each batch of changes. It is opened with O_DSYNC, so a write
+ * returns once it is on disk, and there is only one call and one error to check.
  *
  * Frames only overwrite bytes that are already on disk: preallocated zeros, or the old contents of a reused file. A write then neither
  * extends the file nor allocates blocks, so the file system has no metadata to write. Such a sync takes two thirds of the time of one at

@@ -3,7 +3,8 @@
  * the front. It needs no other database feature, and RocksDB would write everything twice.
  *
  * The steps of one batch, and what holds after a crash at each:
- * 1. One frame is written and synced. If a crash tears it, its checksum is wrong and no frame follows: the batch never happened.
+ * 1. The batch is written as one *frame* (./format.ts) and synced. If a crash tears it, its checksum is wrong and no frame follows: the batch
+ *    never happened.
  * 2. The index is updated, and the batch is acknowledged.
  *
  * The next frame begins only then, and a restarted process begins a new file, so no sector that holds a frame is ever overwritten. A

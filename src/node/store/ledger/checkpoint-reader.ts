@@ -1,6 +1,7 @@
 /**
- * Looks up checkpoints, and reads ahead for a caller that walks through them, as a backup and a verification do. Each seek of the engine
- * also reads the next value of every other level. That value is often a snapshot of the state, which is as large as a thousand checkpoints.
+ * Looks up checkpoints, and reads ahead for a caller that walks through them, as a backup and a verification do. Separate look-ups would be
+ * slow, because each seek also reads the next value in every other level of the database's LSM tree. That value is often a snapshot of the
+ * state, which is as large as a thousand checkpoints.
  */
 
 import type { IterateOptions, KeyValueStore } from '../engines/kv.js';

@@ -1,6 +1,6 @@
 /**
- * Decides from when on the ledger's bundles of records are compressed: once the replicated state has a format that older programs cannot
- * run anyway. Until then a node may be downgraded to the previous release.
+ * Decides when the ledger begins to compress its bundles of records. Older releases cannot read compressed bundles, so compression begins
+ * only once the replicated state has a format that those releases cannot read either. Until then a node can still be downgraded.
  *
  * Older bundles stay uncompressed. Rewriting them would make the engine merge tables that have not been read for years, and one damaged
  * block among them can crash the node (seen with LevelDB). A node that fetches its ledger from its peers compresses all of them.

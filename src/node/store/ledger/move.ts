@@ -4,8 +4,9 @@
  * The copy is read back from disk and compared before anything else changes. If the process is killed, either the old or the new ledger is
  * current, and the next start removes the leftovers (./directory.ts).
  *
- * The target engine may still have a former ledger whose successor is still fetching records (./successor-ledger.ts). That may be the only
- * complete ledger: it then becomes current again, and the unfinished one is set aside.
+ * After an earlier change of engine, the old ledger may still exist in the target engine while the current ledger is still fetching records
+ * (./successor-ledger.ts). The old ledger may then be the only complete one. In that case it becomes current again, and the unfinished ledger
+ * is set aside.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
  * The ledger on disk. It implements src/audit/storage.ts over two databases: `tree` holds what is written once, and `index` the rest
  * (./values.ts). Writes are ordered but not synced. After a crash the ledger is replayed from the Raft log, starting at the newest snapshot
- * for which the tree is complete.
+ * of the state whose tiles and bundles all reached `tree`.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';

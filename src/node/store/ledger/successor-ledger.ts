@@ -1,9 +1,9 @@
 /**
- * Opens the ledger of a starting node, and replaces it if the directory names another engine than this program uses.
+ * Opens the ledger of a starting node, and replaces it if it was written by another database engine than the one that this program uses.
  *
  * If the Raft log was never trimmed, the ledger can be rebuilt from that log, so the old ledger is set aside at once. Otherwise the records
- * must come from another node. Until a node with all of them is found, the new ledger is empty and in memory, and nothing on disk changes.
- * So if all nodes are started in this way at once, they lose nothing and can be switched back.
+ * must come from another node. Until a node with all of them is found, the new ledger is empty and in memory, and nothing on disk changes. So
+ * if all nodes change their engine at once, they lose nothing and can return to the old engine.
  */
 
 import type { FormerLedger, LedgerStore, WitnessState } from '#audit/storage.js';

@@ -1,7 +1,7 @@
 /**
  * Merges the small tables of the ledger's `tree` database while the node runs. Releases up to 0.3 made a LevelDB table at every sync. Those
- * tables never overlap, so the engine only moves them from level to level, even when it is told to compact them. An empty marker that is
- * written beside each bundle makes one table that overlaps them all, and compacting that one merges them.
+ * tables never overlap, so the engine only moves them from level to level, even when it is told to compact them. So this file writes an empty
+ * marker value beside each bundle. The markers form one table that overlaps all the small tables, and compacting that table merges them.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -2,18 +2,18 @@
  * Keys and values of the ledger's two databases, and their encodings.
  *
  *   tree/    't' position u64, part u8 → full entry bundle (part 0) or full tile of level L (part 1 + L), as in C2SP
- *                                        tlog-tiles                                               'N' → incarnation
+ *                                        tlog-tiles                                               'N' → id of the data directory
  *   index/   'D' hash [32]             → salt [16] ‖ bytes
  *            'C' tree size u64         → signed note
- *            'I', 'J'                  → snapshot (CBOR): the newest, and the one that was synced last   'N' → incarnation
+ *            'I', 'J'                  → snapshot (CBOR): the newest, and the one that was synced last   'N' → as in tree/
  *            'F'                       → origin (CBOR)    'P' → the snapshot kept for others, as src/node/core encodes it
  *            'L'                       → the last applied entry (CBOR)    'M' → how far ./table-merge.ts has come
  *            'W' number u64            → the oldest number that is kept (./write-numbers.ts)
  *            'S'                       → written by `sync`: the number of the last write
  *
- * The position is the number of the entry bundle with which a value became full, so that the tree's keys ascend in the order
- * in which they are written: only its newest tables overlap (`withMergeMarker`), and old ones are never rewritten. What is written again
- * and again stands apart for the same reason. Every value is sealed (../sealed-value.ts); bundles may be compressed (./full-bundle.ts).
+ * The position is the number of the entry bundle with which a value became full, so that the tree's keys ascend in the order in which they
+ * are written: only its newest tables overlap (`withMergeMarker`), and old ones are never rewritten. For the same reason, values that are
+ * overwritten often are kept in `index`. Every value has a checksum (../sealed-value.ts); bundles may be compressed (./full-bundle.ts).
  */
 
 import type {

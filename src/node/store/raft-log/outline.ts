@@ -1,12 +1,13 @@
 /**
- * Defines the keys and the metadata of the Raft log's database, and the walk that verifies the hash chain of its blocks.
+ * Defines the keys and the metadata of the Raft log's database, and verifies the hash chain of its blocks of entries. The *outline* is the
+ * stored list of the index at which each term begins.
  *
- *    'l' first index u64 → block (./block.ts)      'H' → hard state      'O' → outline      'N' → incarnation
+ *    'l' first index u64 → block (./block.ts)      'H' → hard state      'O' → outline      'N' → id of the data directory
  *    'F' → where the log begins, once it was trimmed (./trim.ts)
  *
- * A start walks only the log's tail. The journal reports every missing block (../journal/journal.ts), but the last `WALKED_BYTES` are
- * checked too, because a disk that loses power may drop writes that it had acknowledged. Older blocks are checked whenever they are read,
- * and by `verifyAll`. The outline records where each earlier term began.
+ * A starting node verifies only the last `WALKED_BYTES` of the log, and takes the terms of older entries from the outline. The storage engine
+ * (../journal/journal.ts) reports missing blocks by itself; the end of the log is verified as well, because a disk that loses power may drop
+ * writes that it had acknowledged. Older blocks are verified whenever they are read, and by `verifyAll`.
  */
 
 import { messageOf } from '#base/thrown.js';

@@ -1,13 +1,14 @@
 /**
  * Opens a damaged Raft log, determines what is still proven, and repairs it in place where that is safe.
  *
- * A repair is safe only if everything that this node acknowledged is known. The guard proves term and vote, because it had them before they
- * were acknowledged. The log's own end proves the last acknowledged entry, if it is intact and not below the guard's. The damaged part and
- * everything after it are then removed, and every entry up to that end is fetched again once committed. Until then the node does not vote,
- * stand for election or acknowledge entries.
+ * A repair is safe only if everything that this node acknowledged is known. The guard file proves term and vote, because they were written
+ * there before they were acknowledged. The log's last entry is the last acknowledged one, if it is intact and its index is not below the
+ * index in the guard file. The damaged part and everything after it are then removed, and every entry up to that end is fetched again once
+ * committed. Until then the node does not vote, stand for election or acknowledge entries.
  *
- * A batch that the journal has lost may have removed entries, which then reappear. Blocks are hash-chained, so what is kept is a log that
- * this node once had, but perhaps not its last one. None of it counts as committed until a peer has shown the same end.
+ * If the journal has lost a batch that removed entries, those entries reappear. Blocks are hash-chained, so the entries that are kept form a
+ * log that this node once had, but perhaps not its latest log. None of them counts as committed until a peer has sent a committed entry that
+ * matches the last of them.
  *
  *    'R' → repair marker: the index that the log must reach before the node takes part again, and the damage found
  *
