@@ -1,6 +1,6 @@
 /**
  * Parses a hand-written list of devices: one name per line, several on a line, or a spreadsheet with a column of names. Only complete names
- * and ids match, because such a list grants a permission, and a partial match could grant it to an unintended device.
+ * and ids match, because such a list permits something to the devices on it, and a partial match could include an unintended device.
  */
 
 import { readTable, TableError, type TableRow } from './written-table.js';

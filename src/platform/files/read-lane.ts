@@ -5,8 +5,9 @@
  * lane*, the queue of such reads, starts no further read until the hung read has returned. Callers do not wait that long: their reads fail
  * meanwhile.
  *
- * The read of a sound file also stalls while other work holds all four threads, such as the writes to a frozen disk. So the lane blames a
- * file only if a later job that touches no file has returned. The threads take their jobs in order, so the read has then reached its file.
+ * The read of a sound file also stalls while other work holds all four threads, such as the writes to a frozen disk. So the lane reports that
+ * a file hangs only once a later job, which touches no file, has returned. The threads take their jobs in order, so that proves that the read
+ * has begun and is not merely waiting for a thread.
  */
 
 import { randomFill } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
- * Private keys at rest: PKCS#8 EncryptedPrivateKeyInfo (RFC 5958) with PBES2 (RFC 8018): PBKDF2-HMAC-SHA-256 and
- * AES-256-CBC, at least 600 000 iterations. OpenSSL reads and writes the same form:
- * `openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter 600000`.
+ * Reads and writes encrypted private keys: PKCS#8 EncryptedPrivateKeyInfo (RFC 5958) with PBES2 (RFC 8018): PBKDF2-HMAC-SHA-256 and
+ * AES-256-CBC, at least 600 000 iterations. OpenSSL reads and writes the same form: `openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf
+ * hmacWithSHA256 -iter 600000`.
  */
 
 import { createPrivateKey, sign, verify, type KeyObject } from 'node:crypto';

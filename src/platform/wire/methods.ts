@@ -1,6 +1,6 @@
 /**
- * Declares each gRPC method of proto/ in one row: who may call it on which listener, how current its response must be, whether the TAA's
- * staff are recorded when they call it, and whether subscribers may call it. A node registers and authorises its calls by these rows, and
+ * Declares each gRPC method of proto/ in one row: who may call it on which listener, how current its response must be, whether a call by the
+ * TAA's staff is recorded in the audit log, and whether subscribers may call it. A node registers and authorises its calls by these rows, and
  * docs/reference/access.md is generated from them. Clients read the rows too, so a row holds only data.
  *
  * A TSA can read nothing that contains data of other TSAs: only checkpoints, consistency proofs, tiles of hashes, and what belongs to its

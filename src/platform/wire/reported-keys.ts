@@ -1,4 +1,7 @@
-/** The warning of nodes and `taactl` about a signing key that was reported as compromised. Such a key works until its holder is suspended. */
+/**
+ * Words the warning that nodes and `taactl` give about a person's signing key that was reported as compromised. The key works until the
+ * person is suspended.
+ */
 
 import type { Person } from '#evidence/members/people.js';
 

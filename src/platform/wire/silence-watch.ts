@@ -3,7 +3,7 @@
  * a graceful close it waits for the other side's FIN for ever. Its keepalive counts only the response to a ping, which on a slow line waits
  * behind a whole window of data.
  *
- * Time is counted in checks and not in seconds: a pause of this process must not look like a fault of the network.
+ * Silence is measured by counting periodic checks, and not in seconds: a pause of this process must not look like a fault of the network.
  */
 
 import type { Socket } from 'node:net';

@@ -1,6 +1,6 @@
 /**
- * Reads the configuration of the host's chronyd in the same order as chronyd: included files are read in place, so the same directive wins.
- * An include that cannot be followed is an error, because it could set any slew rate.
+ * Reads the configuration of the host's chronyd in the same order as chronyd: included files are read in place, so that, of two conflicting
+ * directives, the one that chronyd obeys wins here too. An include that cannot be followed is an error, because it could set any slew rate.
  */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';

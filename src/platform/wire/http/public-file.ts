@@ -1,6 +1,6 @@
 /**
- * Gets a file from an address that a stranger has written, such as that of a CRL in a certificate. Such an address must not make this host
- * ask its own services or its neighbours, so only public addresses are dialled, also after a redirection.
+ * Downloads a file from an untrusted URL, such as the URL of a CRL in a certificate. Such a URL must not make this host send requests to
+ * itself or its private network (SSRF), so only public IP addresses are dialled, also after a redirection.
  */
 
 import { BlockList, isIP } from 'node:net';

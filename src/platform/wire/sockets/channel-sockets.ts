@@ -1,10 +1,10 @@
 /**
- * The sockets of one gRPC channel. grpc-js (1.14.7) shows them only to the channel's credentials, which it calls before it dials and again
- * once TCP is connected. So this class wraps the credentials, and watches each socket for silence from its dial to its close.
+ * Tracks the sockets of one gRPC channel. grpc-js (1.14.7) shows them only to the channel's credentials, which it calls before it dials and
+ * again once TCP is connected. So this class wraps the credentials, and watches each socket for silence from its dial to its close.
  *
- * After `end`, no connection can be made. A closed channel would still connect: after the backoff of a dial that had just failed, or when
- * its address is resolved only after the channel was closed. That leaves a connection without an owner, which is kept alive by pings, is
- * closed by neither side, and keeps a server from shutting down.
+ * After `end`, this class refuses new connections, because grpc-js may still connect a closed channel: after the backoff of a dial that had
+ * just failed, or when its address is resolved only after the channel was closed. That leaves a connection without an owner, which is kept
+ * alive by pings, is closed by neither side, and keeps a server from shutting down.
  */
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';

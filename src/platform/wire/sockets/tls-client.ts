@@ -1,6 +1,7 @@
 /**
  * The common setup of all outgoing TLS connections. The server's certificate is always checked, and a refusal names the setting to correct.
- * test/medium/network/foreign-certificate.test.ts tries each kind of connection, and fails for a file that adds an untried kind.
+ * test/medium/network/foreign-certificate.test.ts tries each kind of connection, and fails if a source file opens a kind that the test does
+ * not cover.
  */
 
 import {
