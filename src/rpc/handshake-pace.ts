@@ -1,8 +1,8 @@
 /**
  * Paces TLS handshakes. When a site fails or power returns, hundreds of clients connect at once. Each handshake costs milliseconds on the
- * thread that also sends heartbeats, and the event loop would run them all in one iteration. So after a short burst they start one at a
- * time, each followed by a pause as long as its iteration took; on a busy node the pauses grow by themselves. A waiting connection costs a
- * file descriptor and its first message.
+ * thread that also sends heartbeats, and the event loop would run them all in one iteration. So after a short burst they start one at a time,
+ * and each is followed by a pause as long as the event-loop iteration that ran it; on a busy node the pauses grow by themselves. A waiting
+ * connection costs a file descriptor and its first message.
  */
 
 export interface PaceClock {

@@ -2,8 +2,8 @@
  * Decides which nodes may connect to the peers listener. It uses no sockets, so that simulated nodes follow the same rules. Name
  * and key of the caller were already proven by the TLS handshake.
  *
- * A member must come with its own key and data directory; a removed one is refused for good. An unknown node may have joined
- * while this one was away, and can prove it with the signed history of the members that it presents (`onHistory`).
+ * A member must present its own key and the id of its own data directory; a removed member is refused for good. An unknown caller may have
+ * joined while this node was down. The caller can prove that by presenting the signed history of the membership (`onHistory`).
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,12 +1,12 @@
 /**
- * Decides which certificates nodes accept from each other. Certificates issued on the same day expire together. If expiry prevented
- * connections between nodes, each short interruption after it would cost a node, and the second one the majority. So:
+ * Decides which certificates nodes accept from each other. Certificates issued on the same day expire together. If nodes refused expired
+ * certificates, a node whose connections dropped after that day could not rejoin, and two such nodes could end the majority. So:
  *
  * - Between nodes, validity dates are ignored if the key is *the one known for this member*: the key in the order that added it or, for a
  *   member of the genesis, that of the last valid certificate that it presented. Everything else about the certificate must be in order.
  * - After a renewal with a new key, a certificate for the old key is refused once it has expired.
- * - Clients, people and nodes that were never seen need a valid certificate, and so does a node that serves clients. There, expiry retires
- *   forgotten keys, and a refusal costs one connection rather than the cluster.
+ * - Clients, people and nodes that were never seen need a valid certificate, and so does a node that serves clients. In those cases, expiry
+ *   retires forgotten keys, and a refusal costs one connection rather than the cluster.
  */
 
 import type { PeerCertificate, TLSSocket } from 'node:tls';

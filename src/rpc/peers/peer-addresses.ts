@@ -1,7 +1,7 @@
 /**
  * Decides at which address a peer is dialled. A node announces its own address whenever it dials a peer, so a node that has moved is found
- * again although nobody else's configuration has changed. An announcement is only a second candidate, because behind NAT it may be of no
- * use. Whoever answers must prove the member's key in either case.
+ * again although nobody else's configuration has changed. The announced address is tried in addition to the configured one, and does not
+ * replace it, because behind NAT it may be of no use. Whoever answers must prove the member's key in either case.
  */
 
 import { addressText, type HostPort } from '#platform/wire/host-port.js';

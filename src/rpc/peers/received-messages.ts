@@ -1,7 +1,8 @@
 /**
- * Limits the messages that arrive in one chunk of data. grpc-js (pinned to 1.14.7) splits a chunk and decompresses its messages before
- * our code sees the first one: 16 KB could keep a node busy for a tenth of a second. So compressed messages, and too many at once, are
- * refused here, through a private field. If that changes, this does nothing, and test/quick/rpc/peers/received-messages.test.ts fails.
+ * Limits the messages that arrive in one chunk of data. grpc-js (pinned to 1.14.7) splits a chunk and decompresses its messages before our
+ * code sees the first one: 16 KB could keep a node busy for a tenth of a second. So compressed messages, and too many at once, are refused
+ * here, through a private field of grpc-js. If that field changes, this file has no effect, and
+ * test/quick/rpc/peers/received-messages.test.ts fails.
  */
 
 interface Decoding {

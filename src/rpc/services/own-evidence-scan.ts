@@ -1,7 +1,7 @@
 /**
- * Serves a subscriber's evidence while this node builds its history index. The TAA's staff then read the log themselves, but a subscriber
- * must not see the records of others. So the node reads short ranges for the subscriber, and returns the result that the history index
- * would give.
+ * Serves a subscriber's evidence while this node builds its history index. Without the index, the TAA's staff can scan the log themselves. A
+ * subscriber cannot, because it must not see the records of others. So the node scans short ranges of the log for the subscriber, and returns
+ * the result that the history index would give.
  */
 
 import { indexProgressIn, SCAN_LEAVES } from '#platform/wire/missing-history.js';

@@ -1,6 +1,7 @@
 /**
- * The descriptors of proto/ as protoc would make them. Those of protobufjs are good enough for its own use, but other implementations
- * refuse a whole file if the entry of a map has another name than `<Field>Entry`, or if a type comes from a file that is not imported.
+ * Builds the descriptors of proto/ for gRPC reflection, as protoc would make them. The descriptors that protobufjs makes suit only
+ * protobufjs: other implementations refuse a whole file if the entry of a map has another name than `<Field>Entry`, or if a type comes from a
+ * file that is not imported.
  */
 
 import { createRequire } from 'node:module';

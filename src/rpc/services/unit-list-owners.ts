@@ -1,6 +1,7 @@
 /**
  * Remembers which device owns each list of time-stamping units that a recently served record names. A subscriber who fetches a bracket asks
- * next for such a list. If the list has since been replaced, finding its owner would otherwise need a search of the whole history.
+ * next for such a list. The node must then check whose list it is. For a list that has since been replaced, that would otherwise need a
+ * search of the whole history.
  */
 
 import { hexOf } from '#base/bytes.js';
