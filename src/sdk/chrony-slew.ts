@@ -2,8 +2,9 @@
  * Judges whether the host's chrony.conf agrees with the rate error that the SDK assumes of the monotonic clock. The SDK's interlock and
  * `taa-agent check` both take their verdict from here.
  *
- * chronyd also slews the monotonic clock, by default by up to 83,333 ppm. At that rate, a clock that was 2 s behind is right again after 24
- * s. The SDK would extrapolate the nodes' time backwards over those seconds, and confirm tokens that were 2 s wrong.
+ * chronyd also slews the monotonic clock, by default by up to 83,333 ppm. At that rate, 24 s are enough to correct a clock that was two
+ * seconds behind. The SDK confirms a token's time afterwards, by extrapolating the nodes' time backwards with the monotonic clock. Across
+ * such a slew, it would confirm tokens that were two seconds wrong.
  */
 
 import { messageOf } from '#base/thrown.js';

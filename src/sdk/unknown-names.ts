@@ -1,4 +1,7 @@
-/** Warns of a mistyped name of an option or event, which no compiler catches in JavaScript. An error would break programs that run today. */
+/**
+ * Warns of a mistyped name of an option or event, which no compiler catches in JavaScript. It does not throw, because that would break
+ * existing programs that contain such a name.
+ */
 
 /** Every key of `T`, so that the compiler keeps the list complete. */
 export type Names<T> = Readonly<Record<keyof T, true>>;

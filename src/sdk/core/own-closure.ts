@@ -1,6 +1,6 @@
 /**
  * Decides when the client tells its node that the TSA refuses requests for a local cause, such as an unsafe chrony.conf. Audits still pass
- * and leases are renewed meanwhile, so the TAA would otherwise show that the TSA may issue.
+ * and leases are renewed meanwhile, so without this message the TAA's status would show the TSA as able to issue.
  */
 
 import { NS_PER_S, type MonoNs } from '#base/time/types.js';

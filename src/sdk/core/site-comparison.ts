@@ -8,9 +8,9 @@
  *   a site disagrees, and no third one decides       the interlock is closed
  *   no site answers                                  the claim is accepted, unless it contradicts the time that was accepted before
  *
- * Invariant: time is served and audits are requested only while the claim overlaps the accepted time. So a step is never served, and a node
- * can shift the time between two rounds only as fast as the monotonic clock may err. A site that disagrees does not close the interlock
- * until the round has ended, because that site may itself be wrong.
+ * Invariant: time is served and audits are requested only while the claim overlaps the accepted time. So a sudden jump of the node's time
+ * never reaches the TSA, and a node can shift the time between two rounds only as fast as the monotonic clock may err. A site that disagrees
+ * does not close the interlock until the round has ended, because that site may itself be wrong.
  */
 
 import { MINUTE, NS_PER_MS, NS_PER_S, NS_PER_US, clamp, taiNs } from '#base/time/types.js';

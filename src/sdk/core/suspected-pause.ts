@@ -1,8 +1,9 @@
 /**
- * Tracks the times that the TSA may have written into tokens between a suspected pause of its virtual machine and the first sign of that
- * pause. The sign is that one node, or the TSA's own clock, is ahead of the SDK's time. Only two sites can prove the pause
- * (./unconfirmed-times.ts), and a restart loses the readings that the proof needs. So the suspicion is stored as a fault meanwhile, which
- * the program reports after a restart. ./tokens/confirmation.ts does the same for each recorded token.
+ * Tracks the times that the TSA may have written into tokens if its virtual machine was paused and resumed with its clocks behind. A pause is
+ * suspected when one node, or the TSA's own clock, is ahead of the SDK's time. Only the replies of two sites can prove the pause
+ * (./unconfirmed-times.ts), and a restart loses the clock readings that the proof needs. So the suspected times are saved to disk meanwhile,
+ * and are reported to the TAA as a fault if the program restarts first. ./tokens/confirmation.ts handles the same suspicion for each recorded
+ * token.
  */
 
 import type { MonoNs, TaiInterval } from '#base/time/types.js';

@@ -1,12 +1,13 @@
 /**
- * Tracks the times that the TSA could write into tokens since two sites last confirmed the SDK's time (*distributed time*). These times are
- * reported as a fault if two sites then prove that distributed time was false, and that the TSA's clock had followed it beyond the limit.
- * There is no fault if the TSA's clock stayed right or the interlock stayed closed, so a node cannot put good tokens in doubt by lying.
+ * Tracks the range of times that the TSA may have written into tokens since two sites last agreed with the SDK's time (*distributed time*).
+ * That range is reported to the TAA as a fault if two sites later show that distributed time was wrong, and that the TSA's clock was beyond
+ * the limit too. Nothing is reported if the TSA's clock stayed right or the interlock stayed closed, so a lying node cannot put good tokens
+ * in doubt.
  *
- * Distributed time is also false after a *pause*: a virtual machine resumes with all its clocks behind, and no local clock shows the pause.
- * The sites' replies before and after the pause then contradict each other. Nothing shows when the pause fell between those replies, so all
- * the times written between them count. A program that is killed after a pause compares nothing any more. After a restart, the program finds
- * the TSA's clock behind, and reports the times of the unrecorded tokens that the earlier run left on disk.
+ * Distributed time is also wrong after a *pause*: a virtual machine resumes with all its clocks behind, and no local clock shows the pause.
+ * The sites' replies before and after the pause then contradict each other. The pause may lie anywhere between those replies, so all times
+ * written between them are reported. If the program is killed before the later replies arrive, its next run finds the TSA's clock behind, and
+ * reports the times of the unrecorded tokens that the killed run left on disk.
  */
 
 import { max, min } from '#base/time/arithmetic.js';

@@ -1,8 +1,9 @@
 /**
  * Decides which recorded token lists a TSA keeps on disk, and in which file, so that ./record-check.ts can notice if the TAA loses a list.
  *
- * Invariants: the lists of one file come from one session, and so from one history of the log; a proof for the file's last list therefore
- * covers the whole file. Before a list is deleted or left out, the marker `begin` on disk is advanced to show that the list is missing.
+ * Invariants: the lists of one file come from one session with a node, during which the log cannot be rolled back; a proof for the file's
+ * last list therefore covers the whole file. Before a list is deleted or left out, the marker `begin` on disk is advanced to show that the
+ * list is missing.
  */
 
 import { DAY } from '#base/time/types.js';

@@ -5,8 +5,9 @@
  *                                                                       ├─► unchecked ───┤
  *   token in the journal ── its list came too late ─────────────────────┘                └─ two sites lack it ──► expired-tokens.csv
  *
- * The log can change its history only between two sessions. So each file of lists is checked once after its session, and all files are
- * checked again at a start, a recovery or a conflict.
+ * A recovery or rollback ends every session with a node, so records can be lost only between two sessions. Each file of lists is therefore
+ * checked once after its session, and all files are checked again at a start, a recovery, or a conflict between checkpoints
+ * (../core/log-watch.ts).
  *
  * Invariants: a token is written to its next file before it is removed from the previous file, so a crash only repeats work. No token is
  * sent again: a new record would vouch for a token whose audits the TAA may have lost too.

@@ -3,8 +3,9 @@
  * (../core/tokens/confirmation.ts). A restarted program resumes those confirmations, unless the machine has rebooted. The files are never
  * synced, because a power cut causes a reboot anyway.
  *
- * The data of each token consists of the token's hash, four integers of 64 bits, a byte for `allowsBackdating`, and a CRC-32. The CRC-32
- * also covers the name of the monotonic clock, which differs for each boot. So data from another boot is ignored, like damaged data.
+ * The data of each token consists of the token's hash, four integers of 64 bits, a byte for `allowsBackdating`, and a CRC-32. The CRC-32 also
+ * covers an identifier of the monotonic clock (./boot.ts), which differs for each boot. So data from another boot is ignored, like damaged
+ * data.
  */
 
 import { crc32 } from 'node:zlib';

@@ -4,7 +4,7 @@
  *
  *   leaf (8) │ tree size (8) │ root (32) │ time (8) │ count (2) │ count × (hash (32) │ genTime (8)) │ CRC-32 (4)
  *
- * `proven/BEGIN` has one such list without its tokens: the newest list that is not kept. The folder is apart from `tokens/`, because every
+ * `proven/BEGIN` has one such list without its tokens: the newest list that is not kept. The lists are not stored in `tokens/`, because every
  * version of the SDK sends everything in `tokens/` to the TAA. Calls must not overlap.
  */
 

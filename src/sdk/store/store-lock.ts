@@ -2,8 +2,8 @@
  * The file `LOCK` ensures that one program at a time uses a store. Node offers no lock that is released when a process dies, and a plain
  * lock file would need manual removal after every crash. So the holder writes a heartbeat counter into the file every few seconds:
  *
- * - A holder on the same machine and in the same PID namespace is looked up (./pid-namespace.ts). The lock is free at once if its
- *   process or thread has ended, and never while that runs or is frozen.
+ * - A holder on the same machine and in the same PID namespace is looked up (./pid-namespace.ts). The lock is free at once if its process or
+ *   thread has ended, and never while the holder runs or is merely frozen.
  * - A holder in another container or on another machine counts as gone when its counter stops.
  *
  * A holder that was only frozen finds another name in the file when it resumes, and must stop. Clocks are not compared, so a file server

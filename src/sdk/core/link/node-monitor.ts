@@ -1,7 +1,7 @@
 /**
- * Decides when the client leaves its current node for another node. Invariant: a node that cannot issue audit certificates is left only for
- * a node that has since reported that it can. Older reports do not count: the whole site may be cut off, and the client could not return,
- * because opening a session needs a commit and therefore a quorum.
+ * Decides when the client leaves its current node for another node. Invariant: a node that cannot issue audit certificates is left only for a
+ * node that has reported, after the trouble began, that it can issue them. Older reports do not count, because the client's whole site may be
+ * cut off. A client that left could then not return to its node, because opening a session needs a commit and therefore a quorum.
  */
 
 import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '#base/time/types.js';

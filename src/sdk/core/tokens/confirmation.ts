@@ -1,7 +1,8 @@
 /**
- * Checks afterwards, with the nodes, that the SDK's time was right when each token was checked against that time. No local clock reveals
- * that a virtual machine was paused, because all of its clocks stop together. Only a node that is asked *after* the check can reveal the
- * pause. A token ends up *confirmed*, *refuted* (shown to be wrong), or *plain* (recorded without confirmation):
+ * Before a token leaves the TSA, its time is *checked* against the SDK's time. This file afterwards *compares* the SDK's time at that check
+ * with the time of the nodes. No local clock reveals that a virtual machine was paused, because all of its clocks stop together. Only a node
+ * that is asked *after* the check can reveal the pause. A token ends up *confirmed*, *refuted* (shown to be wrong), or *plain* (recorded
+ * without confirmation):
  *
  *   monotonic clock    ── check ── token leaves ───── query ── answers of two sites ──
  *   compared               [◄─────────── their time, carried back ───────────┘
@@ -15,8 +16,9 @@
  * monotonic clock runs on while the program restarts or stalls, so the comparison stays open across both. A reboot or a suspend ends the
  * comparison.
  *
- * One node, or the TSA's own clock, can only *contradict* a token. Invariant: such a token is recorded only after a proof that its time was
- * within the limit, by two sites or by each node that objected. The token is refuted when no such proof can come any more.
+ * One node alone, or the TSA's own clock, cannot refute a token, but can *contradict* it by disagreeing with the SDK's time. Invariant: such
+ * a token is recorded only after a proof that its time was within the limit, by two sites or by each node that objected. The token is refuted
+ * once such a proof has become impossible.
  */
 
 import { NS_PER_S, type MonoNs, type TaiInterval } from '#base/time/types.js';

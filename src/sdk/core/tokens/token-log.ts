@@ -6,20 +6,21 @@
  *                    └──► ./confirmation.ts ──► list ──► node ──► proof under a checkpoint ──► released from the journal
  *                                └──► refuted ──► listed for people ─────────────────────────────┘
  *
- * Invariant: a hash leaves the journal only if its token is refuted, or if a verified record either counts for the token or shows that no
- * later record will. ../../records/record-check.ts then takes over.
+ * Invariant: a hash leaves the journal only if its token is refuted, or if a verified record either covers the token or shows that the token
+ * is too old for any later list. From then on, ../../records/record-check.ts watches for a loss of the record.
  *
  * After a restart, the files on disk show the state of each token:
  *
- *   marked as contradicted                          refuted, since the new run does not know who objected
- *   noted as confirmed or tolerated                 recorded as such
- *   open, with no reboot or suspend since           compared
- *   otherwise                                       recorded as plain
+ *   marked as contradicted                          refuted, since the new run does not know which node disagreed with its time
+ *   accepted by two sites, or by one node           recorded as confirmed, or as unconfirmed
+ *   undecided, with no reboot or suspend since      its time is compared with that of the nodes
+ *   otherwise                                       recorded as unconfirmed
  *
- * So one lying node and a restart can cost right tokens their record, but no restart records a token that was seen to be wrong.
+ * So one lying node and a restart can leave correct tokens unrecorded, but no restart records a token that was seen to be wrong.
  *
- * Each audit certificate advances the window of times that later lists may cover, so no audit is requested while an old hash that may still
- * count is unrecorded. The age of the hash decides nothing, because only the cluster knows for how long the cluster was out of service.
+ * Each audit certificate advances the window of times that later lists may cover. So no audit is requested while an old token is unrecorded
+ * and may still lie in that window. The SDK never gives a token up because of its age alone: the window also depends on how long the cluster
+ * was out of service, which only the cluster knows.
  */
 
 import { abs, min } from '#base/time/arithmetic.js';
