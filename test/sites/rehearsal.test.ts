@@ -1,8 +1,10 @@
 /**
- * Tests that a new operator and a subscriber can follow operator.md, backup.md, joining.md and agent.md on fresh machines, with the real
- * packages, systemd, sudo, chronyd, restic and OpenSSL. They later replace a site, lose every site, and recover on machines that differ
- * (./support/differences.ts). Only the surroundings are the test's own:
- * ntp.nict.jp is on the router, and chronyd runs with -x, because all machines share the clock of the host.
+ * Tests that a new operator and a subscriber can follow the guides operator.md, backup.md, joining.md and agent.md on fresh machines, with
+ * the real packages, systemd, sudo, chronyd, restic and OpenSSL. The operator then replaces a site, loses every site, and recovers on
+ * machines that are set up differently (./support/differences.ts).
+ *
+ * Two things differ from production: the test router imitates ntp.nict.jp, and chronyd never adjusts the clock (-x), because all machines
+ * share the clock of the host.
  */
 
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * Tests the backups and the safe (the encrypted copy of a node's keys), with the real systemd and restic. Release 0.8.0 sets up all sites,
- * Osaka with a forgotten mount. Then all nodes stop, and are upgraded to this checkout.
+ * and at the site Osaka the operator forgets to mount a volume for backups. All nodes are then stopped and upgraded to this checkout, whose
+ * `taactl doctor` must report the mistake.
  */
 
 import test from 'ava';

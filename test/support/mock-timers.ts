@@ -1,9 +1,9 @@
 /**
- * Enables the mock timers of `node:test` for one test, safe from what earlier tests of the process have left behind.
+ * Enables the mock timers of `node:test` for one test, and isolates them from the timers of earlier tests in the same process.
  *
- * A socket of an earlier test may close during this one, and clear its timer then. A mock timer keeps its place in the queue
- * after a reset, so clearing it removes another timer. If the queue is empty, its length becomes −1, and the timers of the next tests
- * never fire. The mock would also leave an earlier test's real timer running.
+ * A socket of an earlier test may close during the current test, and then clear its old timer. If that is a mock timer, it still remembers
+ * its position in the mock's queue, so clearing it removes an unrelated timer. If the queue is empty, its length becomes −1, and the timers
+ * of later tests never fire. If the old timer is a real one, the mock would leave it running.
  */
 
 import { mock } from 'node:test';

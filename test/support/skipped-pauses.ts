@@ -1,4 +1,4 @@
-/** Provides virtual time for a loop that pauses with `node:timers/promises`, and reads `performance.now()`. It serves one test at a time. */
+/** Provides virtual time for a loop that pauses with `node:timers/promises`, and reads `performance.now()`. Only one test at a time may use it. */
 
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';

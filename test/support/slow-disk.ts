@@ -1,4 +1,4 @@
-/** Provides a folder on a disk whose syncs are slow, and whose power a test can cut at any moment. It serves one test at a time. */
+/** Provides a folder on a disk whose syncs are slow, and whose power a test can cut at any moment. Only one test at a time may use this helper. */
 
 import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';

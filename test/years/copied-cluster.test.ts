@@ -1,6 +1,6 @@
 /**
- * Tests that an operator cannot lift a doubt by continuing with a copy of the cluster, and tests the report of a stolen key after the
- * closing. `npm run test:years` runs this; it needs libfaketime.
+ * Tests that an operator cannot lift a doubt by continuing with a copy of the cluster, and tests how a stolen key is reported after the TAA
+ * has closed. `npm run test:years` runs this; it needs libfaketime.
  */
 
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';

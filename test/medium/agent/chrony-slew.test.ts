@@ -1,4 +1,7 @@
-/** Tests an agent whose chronyd is allowed to slew the clock too fast: the gate, the log, and `taa-agent check` before and after the start. */
+/**
+ * Tests an agent on a host whose chrony configuration allows too fast a slew. The gate must stay closed, and both the agent's log and
+ * `taa-agent check` must name the cause.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';

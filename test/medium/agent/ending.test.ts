@@ -1,4 +1,7 @@
-/** Tests that an agent says goodbye to its node only when it is stopped on purpose, and that `taa-agent check` notices a status port in use. */
+/**
+ * Tests that an agent announces an orderly shutdown to its node only when it is stopped on purpose, and not when it fails. Also tests that
+ * `taa-agent check` notices when another agent occupies the status port.
+ */
 
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Tests that a running agent passes events, such as a stop order, between its threads, its outputs, its files and the nodes. */
+/**
+ * Tests that a running agent passes events, such as a stop order, between its threads, its outputs (the ways in which it stops a TSA), its
+ * files and the nodes.
+ */
 
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

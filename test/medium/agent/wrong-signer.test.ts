@@ -1,4 +1,7 @@
-/** Tests how often the agent probes its TSA after a probe returned a token with a wrong signing key, which makes the host unhealthy. Time is simulated. */
+/**
+ * Tests how often the agent probes its TSA after a probe returned a token that was signed with a wrong key. Such a token makes the agent
+ * report its host as unhealthy. Time is simulated.
+ */
 
 import test from 'ava';
 import { createValidUnit, SimulatedAgent } from '../../support/agent/simulated-agent.js';

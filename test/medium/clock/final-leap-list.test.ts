@@ -1,4 +1,4 @@
-/** Tests that a leap-second list which reaches 2027-05-20 never expires, because leap seconds end on that day. */
+/** Tests that a leap-second list whose validity reaches 2027-05-20 never expires, because leap seconds end on that day. */
 
 import test from 'ava';
 import { indicatorVote, listVote } from '#clock/core/leap/leap-policy.js';

@@ -1,4 +1,7 @@
-/** Tests how long a site with the supplied policy serves time, with NICT and in holdover, at both ends of the ranges that the README states. */
+/**
+ * Tests how long a node's clock serves time under the supplied policy, while NICT responds and in holdover. The cases are the best and the
+ * worst conditions that the README states.
+ */
 
 import test from 'ava';
 import { HOUR, MINUTE } from '#base/time/types.js';

@@ -1,4 +1,7 @@
-/** Tests that, if one of several NTP servers is wrong and no peer confirms the oscillator, the clock is disrupted once and then uses the other servers. */
+/**
+ * Tests that one wrong NTP server among several interrupts a clock's service only once, after which the clock uses the other servers. Here
+ * no peer can confirm that the clock's own oscillator is sound.
+ */
 
 import test from 'ava';
 import type { TransitionEvent } from '#clock/core/events.js';

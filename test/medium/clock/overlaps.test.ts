@@ -1,4 +1,7 @@
-/** Runs a sample of the clock simulations in which faults overlap (`npm run clock-worlds -- --overlaps all`), and tests which errors they excuse. */
+/**
+ * Runs a sample of the clock simulations in which faults overlap (`npm run clock-worlds -- --overlaps all`). Also tests the limits of the
+ * exceptions under which those simulations tolerate a wrong time.
+ */
 
 import test from 'ava';
 import { HOUR, MINUTE, NS_PER_MS } from '#base/time/types.js';

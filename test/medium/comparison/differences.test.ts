@@ -1,6 +1,6 @@
 /**
- * Tests that `npm run compare`, which compares the code with a release, notices each kind of change. Here the "release" is the working tree,
- * with one function replaced.
+ * Tests that `npm run compare`, which compares the verdicts of the working tree with those of a release, notices each kind of difference.
+ * In place of a release, these tests use the working tree with one function replaced.
  */
 
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Tests the programs of package.json as they are installed: as links that are run by name, without `node` before them. */
+/** Tests that the programs which package.json declares start as users run them after an installation: through a link, without `node` in front. */
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync, symlinkSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Tests that the tokens in an audit by token must prove the audit's samples, because a node with stolen keys could forge every other field. */
+/**
+ * Tests that the verifier checks the measurements of an audit by token against the TSA's signed tokens. Those tokens are the only part of
+ * the audit that a thief of a node's keys cannot forge.
+ */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

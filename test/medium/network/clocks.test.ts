@@ -1,6 +1,6 @@
 /**
- * Tests each network client of a node's clock against a silent server and a changed address, on real sockets. In each case, responses must
- * arrive again without an operator's help, and no socket may leak.
+ * Tests each network client of a node's clock on real sockets when its server stops responding, or moves to another address. In each case,
+ * responses must arrive again without an operator's help, and no socket may leak.
  */
 
 import { freePorts } from '#lab/ports.js';

@@ -1,6 +1,6 @@
 /**
- * Tests that each kind of outgoing TLS connection refuses a certificate from a foreign CA, even while NODE_TLS_REJECT_UNAUTHORIZED is 0. Each
- * kind first reaches a server of the right CA, so that a refusal cannot have another cause.
+ * Tests that each kind of outgoing TLS connection refuses a certificate from a foreign CA, even while NODE_TLS_REJECT_UNAUTHORIZED is 0.
+ * Each test first connects to a server with a certificate from the right CA, to rule out other causes of the refusal.
  */
 
 import { once } from 'node:events';

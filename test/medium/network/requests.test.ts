@@ -1,6 +1,6 @@
 /**
- * Tests each HTTP and SMTP client against a silent server and a changed address, on real sockets. The old connections stay silent for ever. In
- * each case the attempt must end, the next attempt must use a new connection, and no socket may leak.
+ * Tests each HTTP and SMTP client on real sockets when its server stops responding, or moves to another address. Connections that were open
+ * stay silent for ever. The pending request must end, the next request must use a new connection, and no socket may leak.
  */
 
 import assert from 'node:assert/strict';

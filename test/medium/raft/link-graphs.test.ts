@@ -1,8 +1,8 @@
 /**
- * Tests Raft under partial connectivity (pitfalls E12, E13), where a graph says which links work. With pre-vote, leader stickiness and
- * check-quorum, Raft must elect and keep a leader in every graph in which some node is linked to a majority and has a log as new as that
- * majority's. If the only well-linked node lacks an entry that a neighbour has, Raft waits for a link to come back ("constrained election").
- * To avoid that limit, all logs are equal here when the links are cut.
+ * Tests Raft under partial connectivity (the known bugs E12 and E13 of the lists in test/support/simulation), where a graph says which
+ * links work. With pre-vote, leader stickiness and check-quorum, Raft must elect and keep a leader in every graph in which some node is
+ * linked to a majority and has a log as new as that majority's. If the only well-linked node lacks an entry that a neighbour has, Raft
+ * waits for a link to come back ("constrained election"). To avoid that limit, all logs are equal here when the links are cut.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Tests that a node's real listeners refuse callers without a certificate of the cluster. The listener for peers checks certificates
- * itself, because it admits expired members.
+ * Tests that a node's real listeners refuse callers without a certificate of the cluster. The listener for peers cannot leave this check to
+ * the TLS library, because it must admit members whose certificates have expired.
  */
 
 import { createSecureContext } from 'node:tls';

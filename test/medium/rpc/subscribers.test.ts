@@ -2,8 +2,8 @@
  * Tests for each gRPC method that a subscriber's staff get their own data, and learn nothing of another subscriber, not even that it
  * exists.
  *
- * The methods come from proto/, and the expectations are written here. Nothing is taken from the rows that a node authorises by, so a wrong
- * row cannot make its own test pass.
+ * The list of methods comes from proto/. The expected results are written out here, and not taken from the node's table of access rules, so
+ * that a mistake in that table fails a test.
  */
 
 import type { MethodDefinition } from '@grpc/proto-loader';

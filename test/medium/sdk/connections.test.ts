@@ -1,4 +1,4 @@
-/** Tests that a node's announcements reach the components of an SDK client, and that the reports of the TSA's program reach the node. */
+/** Tests the wiring of an SDK client: a node's messages reach the client's components, and the reports of the TSA's program reach the node. */
 
 import test from 'ava';
 import { encode } from '#base/cbor.js';

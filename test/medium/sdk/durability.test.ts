@@ -1,6 +1,6 @@
 /**
- * Tests a whole SDK client on a slow disk: whatever the client has reported to its program or its node survives a power cut at that moment,
- * and `close` waits for a slow disk or node.
+ * Tests an SDK client on a slow disk. Whatever the client has reported to its program or its node survives a power cut at that moment, and
+ * `close` waits for a slow disk or node.
  */
 
 import { cpSync, existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';

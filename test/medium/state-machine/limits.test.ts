@@ -1,6 +1,6 @@
 /**
- * Tests the commands that the state machine refuses when one of its tables is full. Each test fills a table completely by applying commands.
- * The limits are written out, because all releases must agree on them and the code under test must not supply them.
+ * Tests the commands that the state machine refuses when one of its tables is full. Each test fills a table completely by applying
+ * commands. All releases must agree on the tables' sizes, so the tests state those sizes as literal numbers instead of importing them.
  */
 
 import test from 'ava';

@@ -1,4 +1,7 @@
-/** Tests that the bundled `taactl`, which users run and which has its own message definitions, behaves like the separate modules that other tests load. */
+/**
+ * Tests that the bundled build of `taactl`, which users run, behaves like the unbundled modules that other tests load. The bundle has its
+ * own copy of the protobuf message definitions.
+ */
 
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Tests which outputs (the agent's ways to stop a TSA) `taa-agent close` closes if the configuration was changed while the agent ran. */
+/**
+ * Tests that `taa-agent close` stops the TSA by every means (output) that was configured at the agent's last start, even if the
+ * configuration file has changed since.
+ */
 
 import { chownSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tests that every code that the source declares is named by a test, so that no refusal, error or finding can be added without one. This test reads
- * only text. The reviewer checks that the test which names a code also produces it.
+ * Tests that each refusal, error or finding code in the source appears in some test, so that no code can be added without a test. This is
+ * only a text search. A human reviewer must check that the test which mentions a code also provokes that code.
  */
 
 import { posix } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tests a restart after a Raft snapshot was installed but before the log was updated. Entries that follow the snapshot's last entry in the log
- * stay, and all others are discarded (pitfalls M2, M3).
+ * Tests a restart after a Raft snapshot was installed but before the log was updated. Entries that follow the snapshot's last entry in the
+ * log stay, and all others are discarded (the known bugs M2 and M3 of the lists in test/support/simulation).
  */
 
 import test from 'ava';

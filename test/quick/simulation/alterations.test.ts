@@ -1,4 +1,7 @@
-/** Tests that the text replacements with which slow tests plant bugs still match the compiled code, so that a stale one fails before the merge. */
+/**
+ * Tests that the text replacements with which slow tests plant bugs still match the compiled code, so that a stale replacement is noticed
+ * without running the slow tests.
+ */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';

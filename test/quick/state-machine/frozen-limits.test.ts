@@ -1,7 +1,7 @@
 /**
- * Tests that the size limits of imported files stay as the releases have them. Every node parses such a file when it applies the importing
- * order, so a looser limit would make the nodes diverge just as a stricter one would. The numbers are written out, because the code under test
- * must not supply them.
+ * Tests that the size limits for files that orders import are the same as in earlier releases. Every node parses the file when it applies
+ * the order, so any change of a limit would make nodes of different releases diverge. The tests state the limits as literal numbers instead
+ * of importing them.
  */
 
 import test from 'ava';

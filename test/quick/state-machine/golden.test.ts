@@ -1,7 +1,9 @@
 /**
- * Replays the golden histories of the released state machine versions. Each holds committed commands, and the records and state that resulted.
- * Every later release must produce the same bytes. The releases themselves wrote the files, which are never regenerated. Unless a history
- * states its first version, that version is 5 if the name ends in `.raised`, and otherwise the version of the folder.
+ * Tests that the current code replays the golden histories to the same bytes. A golden history is a file that an earlier release wrote,
+ * with committed commands and the records and state that resulted. These files are never regenerated.
+ *
+ * A file may state the state machine version at which its cluster starts. Otherwise the cluster starts at version 5 if the history's title
+ * ends in `.raised`, and else at the version in the name of the file's folder.
  */
 
 import { orderNames } from '#state-machine/orders/index.js';

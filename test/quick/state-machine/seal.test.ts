@@ -1,6 +1,7 @@
 /**
- * Tests that the state machine's code and declarations match their stored fingerprints (the seal), so that a released version accepts no new
- * commands. The golden histories show only that old commands keep their effect.
+ * Tests that the state machine's code and declarations match their stored fingerprints (the seal), so that a released state machine version
+ * never starts to accept further commands. Replaying recorded commands (./golden.test.ts) cannot show this, because those commands were
+ * already accepted or refused.
  */
 
 import { existsSync, readFileSync } from 'node:fs';

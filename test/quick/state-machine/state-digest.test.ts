@@ -1,4 +1,7 @@
-/** Tests the record that proves a state snapshot. The record holds the digest of the state just before its own log entry, which is equal on all nodes. */
+/**
+ * Tests the record against which a state snapshot is verified. The record holds the digest of the replicated state as it was just before
+ * the record's log entry. All nodes compute the same digest.
+ */
 import test from 'ava';
 import { readStateDigestRecord } from '#evidence/log/audit-records.js';
 import { encode } from '#base/cbor.js';

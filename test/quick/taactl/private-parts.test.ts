@@ -1,4 +1,7 @@
-/** Tests the internals of yargs that taactl overrides. If an update changes them, taactl starts more slowly, which no other test would notice. */
+/**
+ * Tests the internals of yargs that taactl overrides in order to start faster. If an update of yargs changes those internals, taactl still
+ * works but starts more slowly, which no other test would notice.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

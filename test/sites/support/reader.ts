@@ -1,4 +1,7 @@
-/** Plays a person who follows a guide and types its code blocks whole. A block that is added to the guide and never typed shows in `omitted`. */
+/**
+ * Plays a person who follows a guide and types each of its code blocks in full. `omitted` lists the guide's blocks that the test has not
+ * typed, so that a new block is noticed.
+ */
 
 import { block, blocksOf, guideText } from './guides.js';
 import type { Machine } from './machine.js';

@@ -1,7 +1,7 @@
 /**
  * Tests that, a month later, recorded tokens with a right time get a Yes and those with a wrong time do not. Real agents record the tokens
- * of `openssl ts`, while one host is paused and the spare host of another TSA comes back with a wrong clock. The same accidents are then
- * repeated with units that do not record.
+ * of `openssl ts`. Two accidents cause wrong times: one TSA's host is paused, and another TSA's spare host comes back with a wrong clock.
+ * Both accidents are then repeated with units that do not record their tokens.
  */
 
 import { execFile } from 'node:child_process';

@@ -1,6 +1,7 @@
 /**
- * Tests that an agent process closes all its outputs, and so stops its TSA, in each situation that requires it. No systemd runs: the test
- * listens on the notification socket, and does what deploy/agent/taa-agent.service tells systemd to do. Times are logged, and not asserted.
+ * Tests that an agent process stops its TSA by every configured means (output), in each situation that requires a stop. The test stands in
+ * for systemd: it listens on the notification socket, and acts as deploy/agent/taa-agent.service prescribes. The test logs how long each
+ * stop takes, but sets no limit.
  */
 
 import { execFile, spawn } from 'node:child_process';

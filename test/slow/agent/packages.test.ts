@@ -1,6 +1,6 @@
 /**
  * Tests the agent's three packages, each from its installation to a token through the gate, and the systemd unit and alerts that come with
- * them. No systemd runs: the Debian package's agent is started by the command and under the account of its unit.
+ * them. No systemd runs: the test starts the Debian package's agent itself, with the command and the account that the systemd unit names.
  */
 
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';

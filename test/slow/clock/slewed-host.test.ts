@@ -1,6 +1,7 @@
 /**
- * Tests a node's clock on a host that slews its own clock. A slew beyond the assumed limit makes the oscillator's rate wrong by more than
- * its tolerance ρ, and must be detected before the true time leaves the stated interval. A slew within the limit must have no effect.
+ * Tests a node's clock on a host that slews its system clock, which changes the rate of the oscillator that the node reads. The node
+ * assumes that this rate is wrong by at most a tolerance ρ. A faster slew must be detected before the true time leaves the interval that
+ * the node states. A slew within the tolerance must have no effect.
  */
 import test from 'ava';
 import { profiles } from '#clock/core/profile.js';

@@ -1,6 +1,7 @@
 /**
- * Tests that a new TAA can meet the accreditation criteria just by following the remedies that `taactl compliance status` prints. Then a
- * site burns down, a building's certificate expires, an examiner gets the export, and a copy of the log gives the same compliance table.
+ * Tests that a new TAA can meet the accreditation criteria just by following the remedies that `taactl compliance status` prints. Further
+ * tests check the compliance table after a site is lost, and when a site's fire-alarm document in the register expires. The last tests
+ * alter the dossier that an examiner gets, and compute the same table from a copy of the log.
  */
 
 import { once } from 'node:events';

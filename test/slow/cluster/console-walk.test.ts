@@ -1,4 +1,7 @@
-/** Drives a real browser through the consoles of a running laboratory: every page, as three people, and every control that injects an event. */
+/**
+ * Drives a real browser through the web consoles of a running laboratory. The tests visit every page as an administrator, an auditor and a
+ * subscriber, and use every control that triggers an event in the laboratory.
+ */
 
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

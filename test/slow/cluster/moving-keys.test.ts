@@ -1,7 +1,7 @@
 /**
- * Tests that a token is In doubt, by every way of verifying, if a host with a wrong clock dated it into a period for which a sound host
- * with the same key passed its audits. `openssl ts` is audited by token. One host joins with a clock that is behind, and another is
- * replaced while its clock is ahead.
+ * Tests two hosts that use the same unit key, one with a right clock and one with a wrong clock. The wrong clock dates a token into a
+ * period in which the other host passed its audits. That token must be In doubt by every way of verifying. In one case the wrong host joins
+ * with a clock that is behind, and in the other it is replaced while its clock is ahead. The TSA is `openssl ts`, audited by token.
  */
 
 import { once } from 'node:events';

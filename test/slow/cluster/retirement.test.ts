@@ -1,7 +1,7 @@
 /**
- * Tests the retirement of two TSAs, from `taactl client retire` to three months after their end: `solo`, which runs until the end, and
- * `p1`, which shares a unit with `p2` and is switched off early. At each step the operator reads every screen, and follows the advice on
- * it.
+ * Tests the retirement of two TSAs, from `taactl client retire` until three months after their service ends. The TSA `solo` runs until its
+ * end date. The TSA `p1` shares a unit with a third TSA, `p2`, and is switched off early. At each step the test reads the output of taactl
+ * as an operator would, and follows its advice.
  */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * Tests the last days of a month from the view of two subscribers, with three sites of real processes and a real mail server. To skip days,
- * the test stops all nodes and advances the reference.
+ * the test stops all nodes and sets the reference's time forward.
  */
 
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * Tests that a TSA whose network is dead or slow keeps or soon regains its lease, as the operator's guide says. Agents and nodes are real,
  * with the supplied policy. Each scenario waits for up to four minutes, so all run at once. test/medium/sdk/core/network-faults.test.ts
- * tries every start of each fault.
+ * varies the instant at which each fault begins.
  */
 
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';

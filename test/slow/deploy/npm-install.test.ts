@@ -1,6 +1,6 @@
 /**
- * Tests that each way to install the program gives the same working programs and libraries, outside any checkout: from git into a project, and from
- * one file for the whole machine. The folders have names that are hard to quote, and npm runs the install scripts of all packages, as it
+ * Tests that two ways of installing with npm give the same working programs and libraries, outside any checkout: from git into a project,
+ * and globally from a package file. The folders have names that are hard to quote, and npm runs the install scripts of all packages, as it
  * does by default.
  */
 

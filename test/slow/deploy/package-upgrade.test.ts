@@ -1,6 +1,6 @@
 /**
- * Tests that dpkg upgrades both Debian packages without a terminal. The earlier packages have their release's conffiles and maintainer scripts, which
- * decide what dpkg asks, but no programs.
+ * Tests that dpkg upgrades both Debian packages without asking a question, so that an upgrade needs no terminal. The old packages are stubs
+ * without programs. They contain only their release's conffiles and maintainer scripts, which determine what dpkg asks.
  */
 
 import { execFileSync } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
- * Tests one Raft election and one append among three nodes exhaustively: every graph of one-way links × a power cut after every effect ×
- * the outstanding write lost or kept × disks faster or slower than the network. Safety must hold at every step, and the cluster must serve
- * once the links are healed.
+ * Tests one Raft election and one append among three nodes, in every combination of these conditions: which links work in which direction,
+ * after which step the power is cut, whether the pending write is lost or kept, and whether the disks are faster than the network. Raft's
+ * safety invariants must hold at every step, and the cluster must serve once all links work again.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Tests that simulated nodes keep a failed audit by token through an outage of all sites, and then record the failure with the time at
- * which it happened.
+ * Tests an outage of all simulated sites that begins after an audit by token has failed, but before that failure is recorded. Afterwards
+ * the failure must be recorded with the time at which it happened.
  */
 
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Tests that TSAs keep their leases when each node signs with a slow HSM. Whole nodes and the SDK's own state machine run in virtual time. */
+/** Tests that TSAs keep their leases when each node signs with a slow HSM. The production code of the nodes and of the SDK runs in virtual time. */
 
 import test from 'ava';
 import type { CborValue } from '#base/cbor.js';

@@ -1,8 +1,8 @@
 /**
  * Loaded into an agent with `--import` to falsify its clocks. The file `CLOCK_SHIFTS` begins with three numbers of milliseconds. The first
- * is the time that the monotonic clock and the uptime have lost, as in a virtual machine that was paused unawares. The second is the offset
- * of the wall clock. The third is the real uptime at which the host is taken to have booted. A fourth number counts the reboots, each of
- * which changes the boot id.
+ * is the time that the monotonic clock and the uptime have lost, as in a virtual machine that was paused without noticing. The second is
+ * the offset of the wall clock. The third is the real uptime at which the host is taken to have booted. A fourth number counts the reboots,
+ * each of which changes the boot id.
  */
 
 import fs from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Provides a stand-in for SignServer, which cannot be built for these tests. It follows the documents of two of its parts: the
- * StatusPropertiesWorker behind /signserver/process, and the StatusReadingLocalComputerTimeSource with LEAPSECOND_HANDLING set to STOP.
+ * Provides a stand-in for SignServer, a TSA product that cannot be built for these tests. The stand-in follows SignServer's documentation
+ * of two components: the StatusPropertiesWorker behind /signserver/process, and the StatusReadingLocalComputerTimeSource with
+ * LEAPSECOND_HANDLING set to STOP.
  */
 
 import { once } from 'node:events';

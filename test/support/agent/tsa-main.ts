@@ -1,7 +1,8 @@
 /**
- * Runs a TSA in a process that a test can kill or freeze: `node tsa-main.js PORT FOLDER`. It signs one request after the other, and answers HTTP
- * status 500 to the path /bad. The folder holds its unit, so that a restart keeps the unit. Once it listens, it sends its parent a message.
- * The parent can send the milliseconds that each token takes, and the TSA then refuses requests beyond a queue of four.
+ * Runs a TSA in a process that a test can kill or freeze: `node tsa-main.js PORT FOLDER`. The TSA signs one request at a time, and responds
+ * to the path /bad with HTTP status 500. FOLDER keeps the TSA's unit across restarts. The process sends its parent a message once it
+ * listens. The parent can reply with a delay in milliseconds for each token, after which the TSA queues at most four requests and refuses
+ * the rest.
  */
 
 import { createPrivateKey } from 'node:crypto';

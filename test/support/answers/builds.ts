@@ -1,7 +1,7 @@
 /**
  * Runs the simulations of `npm run answers` in a copy of the build that caches the reading and verifying of receipts. The tokens of a
  * simulation share a few dozen receipts, and verifying these anew for each token would take most of the time. Only pure functions are
- * cached, and no rule that decides an answer.
+ * cached. The rules that decide an answer always run.
  */
 
 import { dirname, join, relative } from 'node:path';

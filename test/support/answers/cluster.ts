@@ -1,6 +1,6 @@
 /**
- * Runs the TAA in a simulation of `npm run answers`: two or three whole nodes with real keys, on simulated disks and a simulated network. Their
- * clocks read the true time directly, because the clock code has separate simulations.
+ * Runs the TAA in a simulation of `npm run answers`: two or three nodes that run the production code with real keys, on simulated disks and
+ * a simulated network. Their clocks read the true time directly, because the clock code has separate simulations.
  */
 
 import type { DetachedBody } from '#audit/types.js';

@@ -1,6 +1,6 @@
 /**
  * Provides the earlier states of a simulated cluster's log, as a disconnected node or an old backup would serve them. Each state ends at a
- * checkpoint that the nodes really published, so its date is one that the holder of a document could get.
+ * checkpoint that the nodes really published, so the holder of a document could really have received evidence from that state.
  */
 
 import { equalBytes } from '#base/bytes.js';

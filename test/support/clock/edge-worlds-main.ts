@@ -1,14 +1,18 @@
 /**
- * `npm run clock-worlds -- [--checks N] [--from SEED] [--claimed PART] [--service N]`: runs two kinds of clock simulations (worlds), each
- * until N readings are checked (10^6 by default). *edge* worlds stay at the edge of the clock's assumptions. *mixed* worlds have faults of
- * all kinds at once, and then break an assumption. With PART, a mutant clock claims only that part of its rate tolerance ρ, and edge worlds
- * run until a reading misses the true time. With --service, N worlds of three sites run instead, and must stay in service
- * (./service/events.ts). With --overlaps TEXT, `all` scenes of ./overlaps run, or those with TEXT in their names. With --scene NAME, one
- * scene runs and prints its trace.
+ * Runs the clock simulations (worlds): `npm run clock-worlds -- [--checks N] [--from SEED] [--claimed PART] [--service N]`.
  *
- * Prints one JSON line for each kind. The exit code is 1 if a guarantee of the clock failed, if a broken assumption was not noticed, or if
- * the mutant survives 10^4 worlds. `alarms` counts clocks that stopped without need: a path that reverses its whole asymmetry between two
- * samples looks like a jump of the reference.
+ * By default two kinds run, each until N clock readings are checked (10^6 by default). *Edge* worlds stay just within the clock's
+ * assumptions. *Mixed* worlds have faults of all kinds at once, and then break an assumption.
+ *
+ * - `--claimed PART` plants a bug: the clock allows for only that part of its oscillator's rate tolerance ρ. Edge worlds then run until a
+ *   reading misses the true time.
+ * - `--service N` instead runs N worlds of three sites, which must stay in service (./service/events.ts).
+ * - `--overlaps TEXT` runs the scenarios of ./overlaps that have TEXT in their names, or all of them for `all`.
+ * - `--scene NAME` runs one of those scenarios, and prints its trace.
+ *
+ * Prints one JSON line for each kind of world. The exit code is 1 if a guarantee of the clock failed, if a broken assumption was not
+ * noticed, or if the planted bug survives 10^4 worlds. The field `alarms` counts clocks that stopped without need. That can happen because
+ * a network path that reverses its whole asymmetry between two samples looks like a jump of the reference.
  */
 
 import { CommandLine } from '../command-line.js';

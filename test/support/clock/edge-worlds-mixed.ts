@@ -1,8 +1,8 @@
 /**
- * Runs clock simulations with many faults at once. *Troubles* are faults that break no assumption of the clock: lying and smearing monitors,
- * wrong leap flags, routes that change, queues, silence, forged packets and garbage, and an oscillator that follows the temperature and
- * ages. The true time must stay in [earliest, latest] through all of them. Then one *assumption is broken*, and the clock must notice
- * within its bound.
+ * Runs clock simulations with many faults at once. *Troubles* are faults that break no assumption of the clock: lying and smearing
+ * monitors, wrong leap flags, routes that change, queues, silence, forged packets and garbage, and an oscillator that follows the
+ * temperature and ages. The true time must stay in [earliest, latest] through all of them. Each simulation then breaks one assumption of
+ * the clock, which the clock must notice in time.
  */
 
 import { encodeNtp, ntpFromPosixNs, refidFromText } from '#clock/core/packets/ntp-packet.js';

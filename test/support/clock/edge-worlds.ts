@@ -1,6 +1,7 @@
 /**
- * Runs simulations at the edge of the clock's assumptions: the oscillator's rate is at the end of its tolerance (f ± ρ), the server is off by
- * its whole stated error, and all delay is in one direction. truth.test.ts runs a few of them, and `npm run clock-worlds` many.
+ * Runs simulations at the edge of the clock's assumptions: the oscillator's rate is at the end of its tolerance (f ± ρ), the server is off
+ * by its whole stated error, and all delay is in one direction. truth.test.ts runs a few of these simulations, and `npm run clock-worlds`
+ * many.
  */
 
 import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * Simulates three clocks with the generated configuration, in an environment that a test changes. The simulations in ./service and
- * ./overlaps judge these clocks.
+ * Simulates three clocks with the generated configuration, and lets a test inject faults into their surroundings. The simulations in
+ * ./service and ./overlaps judge these clocks.
  */
 
 import { isServing } from '#clock/core/peer-relation.js';

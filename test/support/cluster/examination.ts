@@ -1,7 +1,7 @@
 /**
  * Checks a cluster at the end of a test as an auditor would: every certificate, every node's Merkle tree, and every device's sequence of
- * audits. The cluster passes if `problems` is empty. An audit that is under way when its client leaves has no outcome yet, and the policy
- * says by when the audit must have one.
+ * audits. The cluster passes if `problems` is empty. An audit that was under way when its client left may lack an outcome, but only until
+ * the deadline that the policy sets.
  */
 import type { LabCluster } from '#lab/lab-cluster.js';
 import { decode } from '#base/cbor.js';

@@ -1,4 +1,7 @@
-/** Lists the paths of one JSON document that a second document lacks, to check that a program which reads the first can also read the second. */
+/**
+ * Lists the field paths that one JSON value has and a second JSON value lacks. Tests use the list to check that a program which parses the
+ * first value can also parse the second.
+ */
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,4 +1,7 @@
-/** Uses the console of a laboratory that runs as its own process. `printed` is that process's output, which has the address. */
+/**
+ * Sends requests to the web console of a laboratory that runs as its own process. The console's address is read from that process's output
+ * (`printed`).
+ */
 
 import { TOKEN_HEADER, type Route } from '#console/view/api.js';
 import { labState, useControl, type LabControl } from '#console/view/lab/api.js';

@@ -1,6 +1,7 @@
 /**
- * Sets up a laboratory cluster whose sites are all lost, and its recovery on new addresses, for a test and a benchmark. The blocks of the guides
- * are typed into a shell, in which each machine is a folder, and `sudo` and `systemd-run` only run their command.
+ * Sets up a laboratory cluster, loses all its sites, and recovers the cluster on new addresses, for a test and a benchmark. The code blocks
+ * of the guides run in a shell. A folder stands for each machine, and stubs of `sudo` and `systemd-run` simply run the command that they
+ * are given.
  */
 
 import { execFile } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
- * Plays a person who types the remedies that `taactl compliance status` prints, from top to bottom. Each word in capitals is replaced by a
- * value, and nothing else is changed. A laboratory has no systemd and no account `taad`, so a command for a node's host is applied to the
- * node's process and directory.
+ * Plays a person who types the remedies that `taactl compliance status` prints, from top to bottom. Each placeholder (a word in capitals)
+ * is replaced by a value, and nothing else is changed. A laboratory has no systemd and no account `taad`, so a command for a node's host is
+ * applied to the node's process and directory.
  */
 
 import { execFile } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * Runs the end-to-end fault scenario of ./scene.ts on an altered build, with disks whose power can be cut. The tests that plant bugs in the
- * build use it too.
+ * Runs the end-to-end fault scenario of ./scene.ts on an altered copy of the build, with disks whose power can be cut. The tests that plant
+ * bugs in the build also run the scenario through this file.
  */
 
 import test from 'ava';

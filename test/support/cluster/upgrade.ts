@@ -1,7 +1,7 @@
 /**
- * Tests the upgrade of a cluster that an earlier release runs with its own laboratory, configuration files, SDK and taactl. This program
- * takes over the data of every release after a stop of all nodes. Only the last release runs beside this program, for an upgrade and a
- * rollback under load.
+ * Defines the tests that upgrade a cluster from an earlier release to this checkout. The earlier release sets up the cluster with its own
+ * laboratory, configuration files, SDK and taactl. For every release, all nodes are stopped, and this checkout takes over their data. For
+ * the last release, the nodes are also upgraded and rolled back under load, so that both versions run side by side.
  */
 
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * Generates short histories around one token: audits that pass and fail, stops, suspended keys, changed units and token lists, of one host
- * or of a pair. In the simulations of `npm run answers`, a TSA obeys its interlock. These histories put the token anywhere, so many of them
- * end in a No. Some histories also have a mishap, a forged token, or a TAA that closes.
+ * or of a pair. Unlike the simulations of `npm run answers`, these histories also place the token at times when the TSA was forbidden to
+ * issue, so many tokens get a No. Some histories also have a rare accident, a forged token, or a TAA that closes.
  */
 
 import { sha256 } from '#base/crypto.js';

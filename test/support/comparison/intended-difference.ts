@@ -1,7 +1,7 @@
 /**
- * Defines the type of an item in ./intended.ts, the list of intended differences from the last release. An item says separately *where* a
- * difference may occur and *what* may differ. The *where* part sees no result, so a test can try that part on other scenarios without
- * building a release.
+ * Defines the type of an item in ./intended.ts, the list of intended differences from the last release. An item has two parts: in which
+ * scenarios a difference may occur, and what may differ. The first part does not depend on either program's results, so a test can evaluate
+ * it without building a release.
  */
 
 import type { AnswerResult, Difference, Situation } from './difference.js';

@@ -1,6 +1,6 @@
 /**
- * Lists the differences from the last release that are intended. Any other difference fails `npm run compare`. ./intended-difference.ts explains
- * the parts of an entry. The commit that moves `LAST_RELEASE` empties this list.
+ * Lists the differences from the last release that are intended. Any other difference fails `npm run compare`. ./intended-difference.ts
+ * explains the parts of an entry. Empty this list when `LAST_RELEASE` is set to a newer release.
  */
 
 import type { AnswerResult } from './difference.js';

@@ -1,7 +1,7 @@
 /**
- * Generates one subscriber's November, for comparing monthly reports, with the events of ordinary years: pairs of hosts of which one is
- * idle, changed keys, removed and stolen units, spares, successors, stops, drills and outages. Events begin in October, because the month
- * after an event has rules of its own.
+ * Generates a month (November) of one subscriber's TSAs, on which `npm run compare` compares monthly reports. The events are those of
+ * ordinary years: pairs of hosts of which one is idle, changed keys, removed and stolen units, spare and replacement TSAs, stops, drills
+ * and outages. Events begin in October, because a report treats an event of the previous month differently from one of its own month.
  */
 
 import { concat } from '#base/bytes.js';

@@ -1,7 +1,7 @@
 /**
  * Compares the output of `taactl status` and `taactl doctor` with the interlocks of two real TSAs, through faults of a real cluster. Once
- * faults and interlocks have not changed for AGREE_AFTER_MS, the printed count of TSAs must match the interlocks, and the output must
- * report an outage exactly if both interlocks forbid issuing.
+ * faults and interlocks have not changed for AGREE_AFTER_MS, the printed number of TSAs that may issue must equal the number of open
+ * interlocks, and the output must report an outage exactly if both interlocks forbid issuing.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Generates situations of a cluster for tests of `taactl doctor`: the true state, and the statuses that the nodes then return. Nodes report
- * with a delay, and answer at different moments, so each report that could still be missing is missing in some situations.
+ * Generates situations of a cluster for tests of `taactl doctor`: the true state, and the statuses that the nodes then return. Real nodes
+ * notice a fault with a delay, and respond at different moments. So some situations leave out a report of a fault that a node may not have
+ * made yet.
  */
 
 import { deviceOf } from '#operations/cluster-client/devices.js';

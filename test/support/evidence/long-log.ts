@@ -1,6 +1,6 @@
 /**
- * Simulates a TSA in a log of years, behind the real listeners of a node. The billions of records of other TSAs are holes in the array of leaves:
- * they count in the Merkle tree, and all their index files are one shared file.
+ * Simulates a TSA in a log of years, behind the real listeners of a node. The billions of records of other TSAs are not stored, but count
+ * towards the size of the Merkle tree. One shared file stands for all files of the history index that would cover those records.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Builds a cluster whose second node was replaced: real keys, signed orders, attesting checkpoints, certificates with receipts. */
+/**
+ * Builds the evidence of a test cluster in which the second node was replaced, with real keys. The evidence consists of the signed orders,
+ * the cosigned checkpoints that prove each change of the members, and audit certificates with their receipts.
+ */
 
 import { statementOf } from '#state-machine/orders/index.js';
 import type { MembershipOrder } from '#evidence/members/membership-orders.js';

@@ -1,8 +1,8 @@
 /**
- * Makes ML-DSA signatures with any response and any hints, written from FIPS 204 without a library.
- *
- * An honest signer almost never reaches a bound, and a changed signature fails because of its hash, whether or not the verifier checks the
- * bound. So the key here has t1 = 0. The commitment then depends only on the response and the hints, and its hash can be made to fit.
+ * Makes ML-DSA signatures with a chosen response vector and chosen hints (the terms of FIPS 204), without a library, to test that a
+ * verifier enforces the bounds on both. Ordinary signatures cannot test this: an honest signer almost never reaches a bound, and an edited
+ * signature fails the hash check anyway. The public key here therefore has t1 = 0. The commitment then depends only on the response and the
+ * hints, so a matching hash can be computed.
  */
 
 import { createHash } from 'node:crypto';

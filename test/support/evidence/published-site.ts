@@ -1,4 +1,7 @@
-/** Provides the published folder of a simulated TAA, a web server for it that can misbehave, and a holder who checks an invoice by its address. */
+/**
+ * Provides the published folder of a simulated TAA, a web server for that folder that can misbehave, and a user who checks an invoice
+ * against the evidence at the server's URL.
+ */
 
 import { createHash, generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

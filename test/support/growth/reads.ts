@@ -1,6 +1,6 @@
 /**
- * Lists every way in which people read from a cluster, for test/slow/cluster/commands/read-costs.test.ts. A new command or route of the console
- * needs a line here, unless it is an order or works offline. ./growing-log.ts replaces the `$WORDS`.
+ * Lists every way in which people read from a cluster, for test/slow/cluster/commands/read-costs.test.ts. A new command or route of the
+ * console needs a line here, unless it gives an order or works offline. ./growing-log.ts fills in the placeholders, such as `$AUDIT`.
  */
 
 /** Reads about one certificate, token, TSA or period. */

@@ -1,6 +1,6 @@
 /**
- * Validates a history of clients' operations that another tool has recorded. Every operation must have the documented shape, because a
- * misspelt word would make the operation prove nothing, and a bad history look good.
+ * Validates a history of clients' operations that another tool has recorded. Every operation must have the documented shape, because the
+ * linearizability checker would draw no conclusion from an operation with a misspelt field, and so could pass a faulty history.
  */
 
 import { check } from './checker.js';

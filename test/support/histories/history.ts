@@ -1,7 +1,8 @@
 /**
- * Defines the type of a history, which lists the clients' operations on one log: each operation with the times of its call and its return, on one
- * clock of the recorder. Written as JSON of this shape (test/fixtures/history.json is an example), so that another checker can judge the
- * history. Times are rounded outwards: two operations overlap even if one returns at the very instant at which the other is called.
+ * Defines the type of a history, which lists the clients' operations on one log: each operation with the times of its call and its return,
+ * on one clock of the recorder. A history is written as JSON of this shape (test/fixtures/history.json is an example), so that another
+ * checker can judge the history. Times are rounded outwards: two operations overlap even if one returns at the very instant at which the
+ * other is called.
  */
 
 export const HISTORY_FORMAT = 'taa-history';

@@ -1,7 +1,7 @@
 /**
  * Checks the rules that each single Raft node must obey, whatever the other nodes do. The check uses the messages that the node sends, and
- * an observer's record of which peers the node has heard. A bug breaks these rules long before it breaks safety, so a seed or two finds a
- * bug that would need thousands of seeds to show as in figure 8 of the Raft paper.
+ * an observer's record of which peers the node has heard. A bug breaks these rules long before it loses a committed entry. One or two
+ * simulations therefore find a bug that would take thousands of simulations to cause the loss shown in figure 8 of the Raft paper.
  */
 
 import type { Message } from '#raft/core/messages.js';

@@ -1,7 +1,7 @@
 /**
  * Gives simulated Raft nodes unreliable hints that a peer has fallen silent. Most hints come when a peer is down or cut off, but some are
- * missing, some are never withdrawn, and some are about a healthy leader. The hints have their own random numbers, and go on while the
- * simulation heals its faults.
+ * missing, some are never withdrawn, and some are about a healthy leader. The hints use a separate random generator, and continue in the
+ * last phase of a simulation, when all other faults have ended.
  */
 
 import { Prng } from '#raft/core/prng.js';

@@ -1,6 +1,6 @@
 /**
  * Shorthands for Raft memberships in tests. A node's incarnation (the identity of its data directory) follows from its name and from how
- * often it was wiped.
+ * often that directory was wiped.
  */
 
 import type { Learner, Membership, Voter } from '#raft/membership.js';

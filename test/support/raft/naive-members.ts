@@ -1,4 +1,7 @@
-/** A slow and obvious model of Raft quorums, for comparison in tests. It enumerates all subsets of the members, identified by name and incarnation. */
+/**
+ * A slow and obvious model of Raft quorums, for comparison in tests. It enumerates all subsets of the members, each identified by its name
+ * and by the identity of its data directory (its incarnation).
+ */
 
 import type { Membership, Voter } from '#raft/membership.js';
 

@@ -1,6 +1,6 @@
 /**
- * Checks the advice that the product prints: its first command must only read, and a command that changes something must follow its
- * condition in the same sentence.
+ * Checks that the advice which the product prints is safe to paste. The first command in the advice must change nothing. A command that
+ * changes something must come after the condition under which to run it, in the same sentence.
  */
 
 const COMMAND =

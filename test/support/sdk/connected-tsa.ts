@@ -1,4 +1,4 @@
-/** Connects a whole SDK client to scripted nodes, for tests of how the client's parts are wired together. */
+/** Connects a real SDK client to scripted nodes, for tests of how the client's parts are wired together. */
 
 import type { ExecutionContext } from 'ava';
 import { decode, type CborMap } from '#base/cbor.js';

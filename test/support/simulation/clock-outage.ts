@@ -2,8 +2,8 @@
  * Simulates an outage of all nodes' clocks, or only of the leader's, during which somebody gives orders through any node. The simulation
  * knows the true time of each order, and checks two invariants:
  *
- * DatedPermission: no certificate and no change of units is dated long before it happened.
- * OrdersInOutage: every other order is committed although cluster time is frozen.
+ * - DatedPermission: no certificate and no change of units is recorded with a time long before it happened.
+ * - OrdersInOutage: every other order is committed although cluster time is frozen.
  */
 import type { StateMachineEvent } from '#state-machine/api.js';
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,8 +1,9 @@
 /**
- * Lists known bugs of other systems, to be planted in copies of the compiled program: each replaces one expression. The product has no switch for any
- * of them. The simulator must catch each of `mutants`; docs/internals/testing.md says how soon.
+ * Lists known bugs, mostly from other consensus systems, to be planted in copies of the compiled program. Each bug replaces one expression,
+ * so the product needs no switch for it. The simulator must catch each bug in `mutants`, and docs/internals/testing.md says how soon.
  *
- * Ids name the pitfall: E elections, L log and durability, M membership, R reads, C clients; O what is our own; K controls.
+ * The letter of a bug's id gives its area: E elections, L log and durability, M membership, R reads, C clients, and O this project's own
+ * design. K marks the control runs.
  */
 import type { Alteration } from '../cluster/builds/altered-build.js';
 

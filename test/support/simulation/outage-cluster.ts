@@ -1,6 +1,6 @@
 /**
- * Simulates three whole nodes, for tests of an outage of the reference, to which they have a short network path. Their clocks obey the
- * policy, and write the same records as in production.
+ * Simulates three nodes that run the production code, for tests of an outage of the reference. The network path to the reference is short.
+ * The nodes' clocks obey the policy, and write the same records as in production.
  */
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { CborMap, CborValue } from '#base/cbor.js';

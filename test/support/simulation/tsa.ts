@@ -1,7 +1,7 @@
 /**
  * A simulated TSA. It asks any reachable node for audits, answers probes from its own clock, whose true error the simulator knows, signs
  * its readings, and keeps every receipt. When a node falls silent, the TSA repeats its open request at the next node under the same number,
- * because a request has one outcome at whichever node it is made.
+ * because the cluster gives one outcome for each request number, whichever node is asked.
  */
 import { taiNs } from '#base/time/types.js';
 import { encode } from '#base/cbor.js';

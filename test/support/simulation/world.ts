@@ -1,7 +1,7 @@
 /**
- * Runs one simulation (a world) from its description: whole nodes with their disks, network and clocks, TSAs with right and wrong clocks,
- * clients that append, and a plan of faults. A safety phase with faults comes first. In the healed phase that follows, the cluster must
- * serve and all nodes must become equal.
+ * Runs one cluster simulation (a world) from its description (./description.ts). A world has nodes that run the production code on
+ * simulated disks, network and clocks, TSAs with right and wrong clocks, clients that append records, and a plan of faults. The first phase
+ * injects the faults. In the second phase all faults have ended, the cluster must serve, and all nodes must reach the same state.
  */
 import { checkpointPolicy, logOrigin } from '#evidence/log/checkpoint-policy.js';
 import { profiles } from '#clock/core/profile.js';

@@ -1,7 +1,7 @@
 /**
- * Tests that a sender cannot mislead the holder of a document that was stamped on 10 April by adding any subset of copies, stamps and damaged
- * files. A table of dates replaces the verifier, so only the pairing of documents with tokens and the choice of the evidence's period are
- * under test.
+ * Tests that the sender of a document cannot mislead its recipient about the document's date, whichever copies, time-stamps and damaged
+ * files the sender adds. The genuine stamp is from 10 April. The answers about tokens come from a table of dates, so the tests cover only
+ * which token is paired with the document, and for which period evidence is looked up.
  */
 
 import test from 'ava';

@@ -1,7 +1,7 @@
 /**
- * Tests the verifier with every field of a CRL, an OCSP response and an issuer's certificate removed, doubled or replaced, and then also
- * signed by a forger. The document's sender has only files that say nothing against the unit, and no key of the CA. So the right answers
- * follow from the recipient's own files alone.
+ * Tests that the sender of a document cannot mislead the verifier with a changed CRL, OCSP response or issuer's certificate. Each field is
+ * removed, doubled or replaced in turn, with and without a forger's new signature. The sender has no key of the CA, and no genuine file
+ * that revokes the unit. The right answer therefore follows from the files that the recipient already holds.
  */
 
 import { Verifier } from '#verifier/index.js';

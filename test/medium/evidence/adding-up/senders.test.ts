@@ -1,6 +1,6 @@
 /**
- * Tests single attempts of a sender or a server to mislead `taactl check` and `Verifier` with chosen files. ./subsets.test.ts and
- * ./fields.test.ts try all subsets of files and all changed fields.
+ * Tests hand-written attempts of a document's sender or of a web server to mislead `taactl check` and `Verifier` with chosen files.
+ * ./subsets.test.ts and ./fields.test.ts try all subsets of files and all changed fields.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

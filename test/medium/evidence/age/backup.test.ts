@@ -1,4 +1,7 @@
-/** Tests that a Yes from a backup becomes overdue after seven days, like a Yes from an archive, because a backup shows the log as of one day. */
+/**
+ * Tests that a Yes which rests on a backup is marked as overdue for newer evidence after seven days, like a Yes from an archive. A backup
+ * cannot show doubts that were recorded after it was made.
+ */
 
 import { join } from 'node:path';
 import test from 'ava';

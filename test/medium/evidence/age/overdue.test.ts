@@ -1,4 +1,7 @@
-/** Tests that every form of evidence becomes overdue after the same time, and that files without the doubts or the later records give exit code 6. */
+/**
+ * Tests that every form of evidence counts as too old (overdue) after seven days, so that a check exits with code 6. Evidence that lacks
+ * the device's doubts, or the later records that make a Yes final, also leads to that exit code.
+ */
 
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tests that a restriction, such as a stop, that was recorded while cluster time was frozen gives No only from the latest time at which it can
- * have begun.
+ * Tests the answer about a token near a restriction, such as a stop, that was recorded while cluster time was frozen. The restriction's
+ * true start is then uncertain, so only tokens after its latest possible start get a No.
  */
 
 import test from 'ava';

@@ -1,4 +1,7 @@
-/** Tests that a No which assumes that no release or passed audit followed needs a record from after the moment, or a search of the log. */
+/**
+ * Tests that evidence which ends with a TSA forbidden to issue does not give a later token a No, because a release or a passed audit may
+ * have followed. That No needs a record from after the token's time, or a search of the log.
+ */
 
 import test from 'ava';
 import { summariseMoment } from '#evidence/answer/token-verdict.js';

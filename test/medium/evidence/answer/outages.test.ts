@@ -1,4 +1,4 @@
-/** Tests that a token's two-day deadline for being recorded is paused while the cluster is in an outage and certifies no device. */
+/** Tests that the two days within which a token must be recorded do not run while the cluster is in an outage and certifies no device. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

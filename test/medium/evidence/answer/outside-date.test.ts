@@ -1,4 +1,4 @@
-/** Tests the optional demand of a document's holder that an anchor (an outside time-stamp) dates the token's record within two days. */
+/** Tests an option with which a document's holder requires an anchor (an outside time-stamp) to prove that the token was recorded within two days. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

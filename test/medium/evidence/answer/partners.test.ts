@@ -1,6 +1,6 @@
 /**
  * Tests when another device of a group (a partner) is ruled out as the issuer of a token. Times are seconds from the token's `genTime`. The
- * token's moment is from −2 s to +3 s, and a lease lasts 180 s.
+ * token may have been issued at any time from −2 s to +3 s, and a lease lasts 180 s.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Tests the rule for units that record no tokens: a measured offset whose interval lies wholly outside the limit begins a doubt, and a later
- * one wholly inside the limit ends that doubt. Times are in seconds, rounded to ten.
+ * Tests when audits begin and end a doubt about a device whose unit records no tokens. The doubt begins when the measured offset, with its
+ * whole uncertainty, lies outside the limit. The doubt ends when a later offset lies wholly inside. Times are in seconds, rounded to ten.
  */
 
 import test from 'ava';

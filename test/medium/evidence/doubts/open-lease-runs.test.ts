@@ -1,6 +1,6 @@
 /**
- * Tests that the wrong clock of a device with a lease stays in doubt until the clock is shown right, unless the device has a recording unit.
- * Times are in seconds.
+ * Tests that, once the clock of a device that gets leases is found wrong, the doubt stays open until the clock is shown to be right.
+ * Devices with a recording unit are exempt. Times are in seconds.
  */
 
 import test from 'ava';

@@ -1,4 +1,7 @@
-/** Tests the rules for orders that change people and members, and which of two histories of the membership a node follows. */
+/**
+ * Tests the rules for orders that change the cluster's people and member nodes, and which of two conflicting sequences of membership
+ * changes a node follows.
+ */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';

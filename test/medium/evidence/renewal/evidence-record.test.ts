@@ -1,4 +1,7 @@
-/** Tests the causes given for evidence records and their tokens that cannot be verified. The cause `damaged` blames the file, so it must be accurate. */
+/**
+ * Tests which cause is reported when an evidence record (RFC 4998), or a time-stamp token in it, cannot be verified. The cause `damaged`
+ * blames the file, so it must not be reported for a file that may be sound but is unsupported.
+ */
 
 import { sign } from 'node:crypto';
 import test from 'ava';

@@ -1,4 +1,7 @@
-/** Injects exceptions at each boundary inside whole nodes, and tests which exceptions affect only one client and which end the node. */
+/**
+ * Injects exceptions at the boundaries between the components of simulated nodes, and tests which exceptions affect only one client and
+ * which end the node.
+ */
 
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf } from '#base/bytes.js';

@@ -1,4 +1,7 @@
-/** Tests how a node behaves when its issuing certificate expires. Nodes that were set up on the same day all reach that date together. */
+/**
+ * Tests that a node stops auditing, and says why, before the X.509 certificate of its key for signing audit certificates expires. On nodes
+ * that were set up on the same day, these certificates all expire together.
+ */
 
 import test from 'ava';
 import { equalBytes } from '#base/bytes.js';

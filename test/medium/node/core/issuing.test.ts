@@ -1,4 +1,4 @@
-/** Tests which measurements a node refuses to confirm and certify, with its sessions, its clock and its keys wired together. */
+/** Tests when a node refuses to issue the certificate for a measurement, for example if somebody else wrote the measurement with the node's key. */
 
 import test from 'ava';
 import type { ClockReading } from '#base/time/types.js';

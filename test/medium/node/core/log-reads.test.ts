@@ -1,4 +1,4 @@
-/** Tests, on whole nodes, that a person's read of other people's data is recorded in the log, even if the node cannot commit at that time. */
+/** Tests, in a simulated cluster, that a person's read of other people's data is recorded in the log, even if the node cannot commit at that time. */
 
 import test from 'ava';
 import { S, SmallCluster } from '../../../support/node/core/small-cluster.js';

@@ -1,6 +1,7 @@
 /**
- * Tests that the review after a recovery gives the same result with a history index, without an index, and without the old records. The tests
- * run serially, because concurrent TLS handshakes would exceed the deadline of a call on a slow machine.
+ * Tests that the review after a recovery, which compares the receipts that people kept with the recovered log, gives the same result with a
+ * history index, without an index, and without the old records. The tests run serially, because concurrent TLS handshakes would exceed the
+ * deadline of a call on a slow machine.
  */
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * Tests that the certificate request which a node or a person sends to the root CA holds no private key.
- * test/slow/cluster/members/by-request.test.ts continues up to a running cluster.
+ * test/slow/cluster/members/by-request.test.ts tests the remaining steps, from the request to a running cluster.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';

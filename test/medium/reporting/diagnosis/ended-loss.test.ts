@@ -1,6 +1,6 @@
 /**
- * Tests that the diagnosis does not repeat an outdated SERVICE_LOST. A node that is cut off cannot see the TSAs come back, and goes on
- * reporting that finding.
+ * Tests that `taactl doctor` ignores an outdated finding SERVICE_LOST. A node that is cut off from its peers cannot see that the TSAs have
+ * leases again, and so goes on reporting that finding.
  */
 
 import test from 'ava';

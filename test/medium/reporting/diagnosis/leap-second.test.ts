@@ -1,4 +1,7 @@
-/** Tests that the diagnosis does not warn of a holdover around a leap second. A clock uses no samples then, so one that polls often enters holdover. */
+/**
+ * Tests that the diagnosis of `taactl doctor` does not warn of a holdover that a leap second explains. A node's clock ignores the reference
+ * around a leap second, so a clock with a short polling interval misses enough samples to enter holdover.
+ */
 
 import test from 'ava';
 import { summarise } from '#operations/operator/doctor/summary.js';

@@ -1,6 +1,7 @@
 /**
- * Tests that a node's own messages, which reach `taactl status` and the systemd journal, follow the same rule as the remedies of findings: the
- * first command that a message offers only reads, and any other command comes after its condition.
+ * Tests that the advice in a node's own messages, which appear in `taactl status` and the systemd journal, is safe to paste. As in the
+ * remedies of findings, the first command that a message offers must change nothing. A command that changes something must come after the
+ * condition under which to run it.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Tests that monthly reports stored by earlier releases keep their bytes and CSV tables, and render with the current pages. Release 0.10.0
- * wrote the files in formats/reports.
+ * Tests that monthly reports stored by earlier releases keep their bytes and CSV tables, and render with the current pages. The sample
+ * reports in test/fixtures/formats/reports were written by release 0.10.0.
  */
 
 import { createHash } from 'node:crypto';

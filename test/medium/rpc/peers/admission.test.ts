@@ -1,4 +1,4 @@
-/** Tests that members whose TLS keys are reported as stolen are refused, but never so many members that consensus would stop. */
+/** Tests that a node refuses peers whose TLS keys are reported as stolen, unless that would shut out so many members that consensus would stop. */
 
 import test from 'ava';
 import { PeerAdmission } from '#rpc/peers/admission.js';

@@ -1,6 +1,7 @@
 /**
- * Tests which tokens are confirmed on a host without a chrony configuration, whose slew rate the SDK must assume: nearly all right tokens, and
- * no token whose error a fast slew has hidden. Time is virtual.
+ * Tests which tokens the SDK confirms on a host without a chrony configuration, where the SDK must assume how fast the clock can be slewed.
+ * Nearly all tokens with a right time must be confirmed. A token with a wrong time must not be, even if a fast slew corrected the clock
+ * before the next comparison with the nodes. Time is virtual.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Tests that a TSA which records no tokens stores at once its suspicion that its machine was paused, because a restart loses the clock
- * readings that could prove the pause.
+ * Tests that, when the SDK suspects that its machine was paused, it stores that suspicion on disk at once, unless all its units record
+ * their tokens. The clock readings that could prove the pause later would be lost in a restart.
  */
 
 import test from 'ava';

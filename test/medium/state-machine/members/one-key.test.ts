@@ -1,4 +1,4 @@
-/** Tests that, where orders need two signatures, one person or one stolen key can do nothing that two honest people cannot undo. */
+/** Tests that, where orders need two signatures, two honest people can undo anything that a single person, or the thief of a single key, can do. */
 
 import test, { type ExecutionContext } from 'ava';
 import { canApprove } from '#state-machine/approval/approvals.js';

@@ -1,4 +1,7 @@
-/** Tests that no command trusts the genesis in an archive unless the user names the TAA. A forger could run a TAA under the real TAA's name. */
+/**
+ * Tests that no command trusts the genesis in an archive unless the user identifies the TAA independently, such as by its fingerprint. A
+ * forger could make an archive whose genesis bears the real TAA's name.
+ */
 
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

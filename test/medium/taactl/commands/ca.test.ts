@@ -1,4 +1,4 @@
-/** Tests that `taactl ca` makes the user decide what cannot be changed later: the policy and roots of a genesis, and the passphrase of a first key. */
+/** Tests that `taactl ca` makes the user choose a genesis's policy and root certificates, and a strong passphrase for a new holder's first key. */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Tests how `taactl` names the target of an order in its output, and tests `taactl client retire`, against the real state machine. */
+/** Tests that the output of an order names the TSA that the order acts on, and tests `taactl client retire`. The state machine is real. */
 
 import test, { type ExecutionContext } from 'ava';
 import { DAY, taiNs } from '#base/time/types.js';

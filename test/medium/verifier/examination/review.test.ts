@@ -1,4 +1,7 @@
-/** Tests that a document with a sign of an edit keeps the Yes for its date, but that every interface demands a review by a person. */
+/**
+ * Tests that a document which shows signs of a later edit keeps the Yes for its date, but that every interface of the verifier asks a
+ * person to review it.
+ */
 
 import test from 'ava';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';

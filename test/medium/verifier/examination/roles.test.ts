@@ -1,4 +1,7 @@
-/** Tests that no name or contents can exclude a document from a check, and that a bad ZIP file does not fail the documents outside it. */
+/**
+ * Tests that a document cannot escape a check by having the name or the contents of an evidence file, and that a bad ZIP file does not fail
+ * the documents outside that ZIP file.
+ */
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';

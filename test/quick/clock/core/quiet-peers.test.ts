@@ -1,4 +1,7 @@
-/** Tests when the clock comparisons mark a peer as quiet, which Raft takes as a hint that the peer's site is lost, and when they record it as silent. */
+/**
+ * Tests how a node classifies a peer that stops responding to clock comparisons. Marking the peer as *quiet* hints to Raft that the peer's
+ * site is lost. Marking the peer as *silent* leads to a record in the log.
+ */
 
 import test from 'ava';
 import type { NodeView, PeerExchange } from '#clock/core/peer-relation.js';

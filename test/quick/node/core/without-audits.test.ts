@@ -1,6 +1,6 @@
 /**
- * Tests, on whole nodes, that a node which cannot audit, such as a witness, tells its clients so. If the node merely refused their audits, the
- * clients would never switch to another node.
+ * Tests, in a simulated cluster, that a node which cannot audit, such as a witness, tells its clients so. If the node merely refused their
+ * audits, the clients would never switch to another node.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Tests that a search of the log for a token's evidence may reuse the start position of an earlier search: the same records of the device
- * precede both starts.
+ * Tests the cache of log positions at which searches for one device's records start. A cached position may lie before the exact position
+ * for the requested time, but no record of the device may lie between the two.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Tests the trimming of the Raft log. A node trims only entries that, as the leader announces, a majority of the ledgers hold, and never an
- * entry that the node may still have to replay.
+ * Tests the trimming of the Raft log. The leader announces how far the ledgers of a majority of the nodes have stored the log. A node trims
+ * no further than that, and keeps every entry that it may still have to replay into its own ledger.
  */
 
 import test from 'ava';

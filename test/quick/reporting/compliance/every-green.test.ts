@@ -1,4 +1,7 @@
-/** Tests that every row of the compliance table can turn red or amber. A new row or check fails here until a scenario makes it do so. */
+/**
+ * Tests that every row of the compliance table can turn red or amber. After a row or check is added, this test fails until it has a
+ * scenario that turns the addition red or amber.
+ */
 
 import test from 'ava';
 import { newExpiry } from '#state-machine/expiry/expiry.js';

@@ -1,4 +1,7 @@
-/** Tests the accreditation criteria T2 and T5: monitors count only while they answer, and a leased line only while its contract is in the register. */
+/**
+ * Tests the accreditation criteria T2 and T5, on time sources and their lines. Monitors count only while they respond, and a leased line
+ * counts only while its contract is in the register.
+ */
 
 import test from 'ava';
 import type { NodeReport } from '#state-machine/members/node-report.js';

@@ -1,4 +1,7 @@
-/** Tests that messages about three inconclusive audits do not say whether tokens get a Yes, because the lease may still be running. */
+/**
+ * Tests that the messages about three inconclusive audits in a row do not claim that the TSA's tokens get no Yes. The lease from the last
+ * passed audit may still cover those tokens.
+ */
 
 import test from 'ava';
 import { builtinLeapTable } from '#base/time/leap-table.js';

@@ -1,4 +1,7 @@
-/** Tests that the row for accreditation criterion D1.7 mentions a published TAA policy that states the SHA-256 of the genesis file. */
+/**
+ * Tests that the compliance table remarks, in the row for accreditation criterion D1.7, if the published TAA policy states the SHA-256 of
+ * the genesis file. That hash differs from the fingerprint of the TAA.
+ */
 
 import test from 'ava';
 import { withPublishedPolicy } from '#operations/auditor/published-policy.js';

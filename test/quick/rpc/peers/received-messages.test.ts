@@ -1,4 +1,7 @@
-/** Tests that compressed messages, and too many messages at once, are refused unread. A few kilobytes could otherwise block a node for 0.1 s. */
+/**
+ * Tests that a node refuses compressed messages from a peer, and too many messages at once, without decoding them. Decoding a few such
+ * kilobytes could block the node for 0.1 s.
+ */
 
 import { once } from 'node:events';
 import { connect, constants, type IncomingHttpHeaders } from 'node:http2';

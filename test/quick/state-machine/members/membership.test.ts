@@ -1,4 +1,7 @@
-/** Tests adding and removing members: the administrator's order, the resulting Raft membership change, and its attestation by a checkpoint. */
+/**
+ * Tests adding and removing members: the administrator's order, the resulting Raft membership change, and the cosigned checkpoint that
+ * proves the change to verifiers.
+ */
 
 import type { Order } from '#state-machine/orders/index.js';
 import test from 'ava';

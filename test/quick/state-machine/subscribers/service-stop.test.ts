@@ -1,4 +1,4 @@
-/** Tests that subscribers get one notice when no site can audit any more. The voters are the nodes n1 and n2, and the witness w1. */
+/** Tests that subscribers get one notice when no site can audit any more. The test cluster has two auditing nodes, n1 and n2, and a witness member, w1. */
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';

@@ -1,4 +1,4 @@
-/** Tests where `taactl client history` ends a row that collapses consecutive audits, under policies other than the default. */
+/** Tests where `taactl client history`, which collapses consecutive audits into one row, begins a new row under policies other than the default. */
 
 import test from 'ava';
 import { NS_PER_S } from '#base/time/types.js';

@@ -1,8 +1,10 @@
 /**
- * Tests a paused node, and a node without peers. The peers record the pause while it lasts, and the paused node records it when it resumes.
- * A node without peers still serves time, marked as uncertified, and issues nothing. Its restrictions and faults wait in a synced file,
- * survive `kill -9`, and get into the log with the times at which they happened. The quarantine of its clock outlasts the restart, until an
- * administrator's recorded release.
+ * Tests two faults with real processes:
+ *
+ * - A node is paused. Its peers record the pause while it lasts, and the node itself records the pause after resuming.
+ * - A node loses all its peers. The node still serves time, marked as uncertified, but issues no certificate. Its stops and faults wait in
+ *   the spool, survive `kill -9`, and later reach the log with the times at which they happened. Repeated disruptions quarantine the node's
+ *   clock, which then serves no time, even after a restart, until an administrator releases the clock.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 /**
- * Tests that a read through the node Tokyo at once shows a restricting order that was given at the node Osaka, or is marked as possibly
- * old. Only the set-up waits, and no read is retried.
+ * Tests that, straight after a restriction such as a stop is ordered at one node (Osaka), a read through another node (Tokyo) either shows
+ * the restriction or is marked as possibly old. The tests never wait for replication or retry a read.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Tests that a majority of the nodes has completed a disk sync before any batch is acknowledged or any vote is granted. The syncs are
- * traced from outside the processes, because `kill -9` keeps the page cache and proves nothing.
+ * Tests that a majority of the nodes has completed a disk sync before any batch is acknowledged or any vote is granted. The test traces the
+ * processes' sync calls. Killing a process would not reveal a missing sync, because unsynced data survives in the page cache.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

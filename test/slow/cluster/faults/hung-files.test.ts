@@ -1,7 +1,7 @@
 /**
- * Tests that nodes and an agent keep working when the mount with all their replaceable files hangs. These are the files for the gate,
- * SignServer, `tsaAccess`, mail and webhooks. The last three also have copies in the safe, the backup of a node's keys. The cluster has two
- * nodes, so each commit needs both.
+ * Tests that nodes and an agent keep working when the mount hangs that holds the credentials which they reload while running. These are the
+ * credentials for the gate, SignServer, access to TSAs (`tsaAccess`), mail and webhooks. A node also reads the last three to check that
+ * their copies in the safe are current. The cluster has only two nodes, so that one blocked node would stop all commits.
  */
 
 import {

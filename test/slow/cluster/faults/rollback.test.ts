@@ -1,6 +1,6 @@
 /**
  * Tests a rollback of all real nodes to an earlier snapshot of their disks. A stopped TSA stays stopped, a running agent and a reconnecting
- * SDK detect that the log conflicts with their evidence, and the recovery guide brings back what was lost.
+ * SDK detect that the log conflicts with their evidence, and the steps of the recovery guide repair the loss.
  */
 
 import { spawnSync } from 'node:child_process';

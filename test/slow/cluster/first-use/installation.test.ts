@@ -1,8 +1,11 @@
 /**
- * Follows docs/guides/operator.md as a new operator would: packs the release, installs it, makes the roots, answers the requests of sites
- * and people, starts the nodes, and looks at the cluster. The blocks run as written, except for addresses and the source of time. Tokyo has
- * the Debian package, in a root of its own; Osaka and Fukuoka have the image, as deploy/kubernetes.yaml says. No systemd runs: the commands
- * sent to it are logged, and the node is started by the command and under the account of its systemd unit.
+ * Follows docs/guides/operator.md as a new operator would: packs and installs the release, makes the root CAs, answers the enrolment
+ * requests of sites and people, starts the nodes, and inspects the cluster. The guide's code blocks run as written, except for addresses
+ * and the time source.
+ *
+ * The site Tokyo installs the Debian package in a disposable root file system. Osaka and Fukuoka run the container image as
+ * deploy/kubernetes.yaml says. No systemd runs: the test logs the commands sent to systemd, and itself starts the node with the command and
+ * the account that the systemd unit names.
  */
 
 import { execFileSync, type ChildProcess } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * Tests that a returning node and a node that joined in its absence form a quorum, although they know each other only from the
- * administrator's order. While the first of three real nodes is down, the second is replaced, and then the third dies.
+ * Tests that a node which was down, and a node which joined meanwhile, form a quorum although they have never met. Each knows the other
+ * only from an administrator's order. While node 1 of three real nodes is down, node 2 is replaced by a new node, and then node 3 dies.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

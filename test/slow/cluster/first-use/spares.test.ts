@@ -1,6 +1,6 @@
 /**
- * Tests the spare administrator and the second root CA, as operator.md and people.md describe them. Each machine of the guides is a
- * directory, and one node serves.
+ * Tests two reserves that the guides operator.md and people.md set up: a spare administrator, who signs after others have lost their keys,
+ * and a second root CA. A directory stands for each machine in the guides, and only one node runs.
  */
 
 import { randomInt } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * Tests a cluster whose nodes and people join by enrolment requests. Every party has a directory of its own, and files pass between them
- * only through the folder `post`. Tokyo keeps its keys on a PKCS#11 token, where SoftHSM2 is installed.
+ * Tests a cluster whose nodes and people join by enrolment requests. Every party has a directory of its own, and the parties exchange files
+ * only through a shared folder, `post`. If SoftHSM2 is installed, the node Tokyo keeps its keys on a PKCS#11 token.
  */
 
 import { randomInt } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * Tests that, after every site is lost, TSAs issue again once the newest part (the head) of an off-site backup is restored. The older
- * records follow from the third site.
+ * Tests that, after every site is lost, TSAs issue again once the newest part (the head) of an off-site backup is restored. The nodes get
+ * the older records later, from the third site.
  */
 
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';

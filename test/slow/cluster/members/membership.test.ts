@@ -1,7 +1,7 @@
 /**
- * Tests membership changes in a cluster of real processes. A fourth node is added and becomes a voter by itself; one is lost for good and replaced;
- * certificates are issued all the while and verify from the genesis alone. A wiped directory, and a node that no order names, are
- * refused.
+ * Tests membership changes in a cluster of real processes. A fourth node is added, and becomes a voter without a further order. Another
+ * node is lost for good and replaced. Audit certificates are issued throughout, and verify from the genesis alone. The cluster refuses a
+ * member whose data directory was wiped, and a node that no order has added.
  */
 
 import type { MembershipOrder } from '#evidence/members/membership-orders.js';

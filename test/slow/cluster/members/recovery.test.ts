@@ -1,8 +1,10 @@
 /**
- * Tests a recovery. Two of three real nodes seem to be lost for good. The third goes on alone by an administrator's order that is signed
- * with members' keys. Two new nodes join, certificates are issued again, and all of them, old and new, verify from the genesis. Then the
- * lost nodes are found and started: they would be the old majority. The state machine is at version 6, whose rules have no hold, so the
- * nodes themselves enforce the hold on audits.
+ * Tests a recovery with real nodes. Two of three nodes seem to be lost for good. The third continues alone, on an administrator's order
+ * that is also signed with members' keys. Two new nodes join, and audit certificates are issued again. Old and new certificates must verify
+ * from the genesis. Finally the two lost nodes, a majority of the old cluster, turn up and are started.
+ *
+ * The cluster runs state machine version 6, which does not put devices on hold after a recovery, so the nodes must enforce the hold outside
+ * the state machine.
  */
 
 import { spawnSync } from 'node:child_process';

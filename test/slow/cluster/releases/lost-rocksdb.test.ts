@@ -1,7 +1,7 @@
 /**
  * Tests that real nodes move from RocksDB to LevelDB when they lose the RocksDB binary, as when a tarball on arm64 is upgraded and RocksDB
- * is not compiled again. The nodes move one by one under load. If all lose the binary at once, the cluster goes on from the one node that
- * gets it back.
+ * is not compiled again. In one case the nodes lose the binary one by one, under load. In another case all nodes lose it at once, and the
+ * cluster continues with the data of the one node on which the binary is reinstalled.
  */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Tests that new evidence does not mislead the verifier of release 0.3.0, which knows no supplements and no groups. A node cannot refuse an
- * old verifier, because verifiers work offline.
+ * Tests that new evidence does not mislead the verifier of release 0.3.0, which knows no supplements and no groups. Verifiers work offline,
+ * so nothing can keep people from using that old release.
  */
 
 import test from 'ava';

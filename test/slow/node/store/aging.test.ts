@@ -1,4 +1,7 @@
-/** Tests that the files and bytes which a ledger writes grow only with its new data, and that its cheap syncs still survive a power cut. */
+/**
+ * Tests that the files and bytes which a ledger writes grow only with its new data, and not with its age. Also tests that data which the
+ * ledger has synced survives a power cut.
+ */
 
 import { statSync, truncateSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

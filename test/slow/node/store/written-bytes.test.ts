@@ -1,6 +1,7 @@
 /**
- * Tests a bound on the write amplification of the Raft log and the ledger. A single small key that overlaps every new table of a storage engine makes
- * the engine write all data once or twice more, and the only other symptom is a slower cluster.
+ * Tests a bound on the write amplification of the Raft log and the ledger. One badly placed key can make the key ranges of all new table
+ * files overlap, so that the storage engine rewrites all data once or twice more. Without this test, such a mistake would show only as a
+ * slower cluster.
  */
 
 import { randomBytes } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * Generates a disputed token and its evidence (./dispute.ts) from a seeded history of one TSA. A history runs much faster than a full
- * simulation, and may end with the TAA's closing.
+ * Generates a disputed token and its evidence (./dispute.ts) from a history: a random sequence of events of one TSA, drawn from a seed. A
+ * history runs much faster than a simulation of a whole cluster, and may end with the TAA's closing.
  */
 
 import { bytesOf } from '#base/bytes.js';

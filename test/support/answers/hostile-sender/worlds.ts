@@ -1,4 +1,4 @@
-/** Generates disputed tokens and their evidence (./dispute.ts) from a simulation with whole nodes, TSAs, faults and at times a recovery. */
+/** Generates disputed tokens and their evidence (./dispute.ts) from a full simulation, which has nodes, TSAs, faults and at times a recovery. */
 
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { evidenceAssembler } from '#operations/auditor/coverage/evidence-files.js';

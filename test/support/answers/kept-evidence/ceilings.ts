@@ -1,7 +1,7 @@
 /**
- * Holds the rules that say which tokens may get a different answer from a closed TAA's final export than from the running cluster. Each rule follows
- * from how the export is made, and reads only the facts of the simulation. No more answers may differ than there are tokens that meet a
- * rule.
+ * Holds the rules that say which tokens may get a different answer from a closed TAA's final export than from the running cluster. Each
+ * rule follows from how the export is made, and reads only the facts of the simulation. The number of tokens that meet a rule is the upper
+ * limit for the number of differing answers.
  */
 
 import { MS } from '../../simulation/units.js';

@@ -1,7 +1,7 @@
 /**
- * Checks the evidence files that people keep from a simulated cluster whose log nobody rewrites. No two doubts files contradict each other.
- * `audit verify` objects to exactly those files whose records a recovery has lost. The final export gives each recorded token the cluster's
- * answer.
+ * Checks the evidence files that people have kept from an honest simulated cluster. Three properties must hold: no two doubts files
+ * contradict each other; `taactl audit verify` objects to exactly those files whose records a recovery has lost; and the closed TAA's final
+ * export gives each recorded token the same answer as the running cluster.
  */
 
 import { evidenceAssembler } from '#operations/auditor/coverage/evidence-files.js';

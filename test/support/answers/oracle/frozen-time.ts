@@ -1,6 +1,6 @@
 /**
- * Computes the earliest time from which each simulated event may count. While the TAA's clocks are out, cluster time is frozen, so some
- * events are dated earlier than they happened (docs/guides/audit/trust.md).
+ * Computes the earliest time that the record of each simulated event may bear. While none of the TAA's clocks serves time, cluster time is
+ * frozen, so some events are recorded with a time before they happened (docs/guides/audit/trust.md).
  */
 
 import { S } from '../../simulation/units.js';

@@ -1,4 +1,7 @@
-/** Holds the table of accidents and attacks that a simulation can contain. Any of them can overlap in time, unless they need the same subject. */
+/**
+ * Holds the table of accidents and attacks that a simulation can contain. Any of them can overlap in time, unless they act on the same
+ * thing, such as the clocks or the units.
+ */
 
 import type { Fault } from '../description.js';
 import type { Story } from '../timeline.js';

@@ -1,4 +1,4 @@
-/** Simulates accidents of a TSA's host: the host is paused, boots or joins with a wrong clock, is on a slow link, or has a cache. */
+/** Simulates accidents of a TSA's host: the host is paused, boots or joins with a wrong clock, is on a slow link, or serves a cached token. */
 
 import { MS, S } from '../../simulation/units.js';
 import type { Host } from '../host.js';

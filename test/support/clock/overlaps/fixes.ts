@@ -1,6 +1,6 @@
 /**
- * Lists planted bugs (mutants), each of which removes one of the clock's defences against two simultaneous faults from a copy of the
- * build. Each names the scenarios to search, and the fault that must show there.
+ * Lists planted bugs (mutants), each of which removes one of the clock's defences against two simultaneous faults from a copy of the build.
+ * Each bug comes with the scenarios to run, and the violation that one of those scenarios must then show.
  */
 
 import type { Alteration } from '../../cluster/builds/altered-build.js';

@@ -1,11 +1,13 @@
 /**
- * Judges the outcome of a simulated scenario (a scene) of overlapping clock faults. The rules are the same for all events:
+ * Judges the outcome of a simulated scenario (a scene) of overlapping clock faults. Some faults cannot be detected at once, so each
+ * *excuse* in this file tolerates a clock error of a given size for a given time. The rules are the same for all scenarios:
  *
- * - No clock's interval misses the true time by more than the excuses below allow. Overlapping excuses add up.
- * - With two monitors, no majority of the clocks stays wrong for long, whatever its excuse.
+ * - No clock's interval misses the true time by more than the excuses allow. Overlapping excuses add up.
+ * - With two monitors, no majority of the clocks stays wrong for long, whatever the excuse.
  * - With two monitors and a lost site, resolving a contradiction between the other two clocks never makes them wrong by more than 20 ms.
- * - No vote among the reference's addresses stays open while no address answers.
- * - An hour after the healing, each node audits or asks for a person. An hour after the first release, each node audits.
+ * - A clock does not keep waiting for a majority of the reference's server addresses while no address responds.
+ * - An hour after all faults have ended, each node audits or asks an operator to release its clock. An hour after the first such release,
+ *   each node audits.
  */
 
 import { profiles } from '#clock/core/profile.js';

@@ -1,7 +1,8 @@
 /**
  * Simulates one scenario of overlapping clock faults, and measures what happens. ./oracle.ts judges the outcome.
  *
- *   warm-up ─ event ─ gap ─ event ─ 110 minutes ─ everything heals ─ an hour ─ people release whoever asks ─ all audit
+ * After a warm-up, the faults begin one after another, and all of them end 110 minutes after the last one began. An hour later, operators
+ * release each clock that asks for a release. All nodes must then audit again.
  */
 
 import { HOUR, MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';

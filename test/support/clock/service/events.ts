@@ -1,6 +1,7 @@
 /**
- * Lists the ordinary events that can happen to simulated clocks, each with the loss of service that it excuses. A *condition* lasts, and overlaps
- * everything else. *Episodes* follow each other. A seed draws one event alone, or several together.
+ * Lists the ordinary events that can happen to simulated clocks, each with the loss of service that the test oracle tolerates for it. An
+ * event is either a *condition*, which lasts and overlaps all other events, or an *episode*, of which only one runs at a time. A seed
+ * selects one event alone, or several together.
  */
 
 import { DAY, HOUR, MINUTE, NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';

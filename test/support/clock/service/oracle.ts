@@ -1,7 +1,7 @@
 /**
- * Judges one simulated site as its subscribers and its operator would: did its clock's interval contain the true time, did it audit, did a
- * person have to act, and was honest time doubted? Each fault counts unless an event of the simulation has excused it beforehand. The
- * oracle knows the true time, and reads only what a node publishes.
+ * Judges one simulated site as its subscribers and its operator would: did its clock's interval contain the true time, did the site audit,
+ * did a person have to act, and was a period with a right time put in doubt? Each such failure is a violation, unless a simulated event
+ * (./events.ts) has declared it as expected beforehand. The oracle knows the true time, and reads only what a node publishes.
  */
 
 import type { ClockEvent } from '#clock/core/events.js';

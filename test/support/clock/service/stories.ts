@@ -1,6 +1,6 @@
 /**
  * Helpers for tests that script one scenario in the clock simulation of ./world.ts. The oracle fails such a test for any fault that the
- * script has not excused.
+ * script has not declared as expected.
  */
 
 import type { AnomalyCode } from '#clock/core/events.js';

@@ -1,7 +1,9 @@
 /**
- * Makes an altered build for tests: a copy of the compiled program in which given expressions are replaced. Nothing that ships has a switch for
- * this. It is an error if the text to replace is not found, so that an alteration cannot silently stop having an effect. Export each
- * alteration from a file in test/support, such as alterations.ts. A quick test then notices when it no longer fits.
+ * Makes an altered build for tests: a copy of the compiled program in which given expressions are replaced. The shipped program therefore
+ * needs no test switches.
+ *
+ * If the text to replace is not found, the build fails, so that an alteration cannot silently lose its effect. Export each alteration from
+ * a file in test/support, such as alterations.ts. A quick test then notices when the alteration no longer matches the code.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Loads inner modules of another built checkout by today's names. Up to 0.9.0, every module was a folder directly below `src`. */
+/**
+ * Loads internal modules from the build of another release, given the paths that those modules have today. The paths can differ, because up
+ * to 0.9.0 every module was a folder directly below `src`.
+ */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Builds a scenario in which a doubts file becomes outdated. The file has the open doubt of a failed audit. The next audit passes, the cluster is
- * recovered, and the TSA then stamps a document.
+ * Builds a scenario in which a doubts file becomes outdated. The file is fetched after a failed audit, while the resulting doubt has no end
+ * yet. The next audit passes, the cluster is recovered, and the TSA then stamps a document.
  */
 
 import { HOUR, MINUTE } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * Holds scenarios of the events around a token at state machine version 8, each with the answer that the token must get. Three verifiers are
- * tested with them.
+ * Holds scenarios of the events around a token at state machine version 8, each with the answer that the token must get. The tests of three
+ * verifiers share these scenarios.
  */
 
 import type { KeyObject } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Simulates three whole nodes and two outside time-stamping services, on virtual time. */
+/** Simulates three nodes, which run the production code, and two outside time-stamping services, on virtual time. */
 
 import type { CborMap } from '#base/cbor.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';

@@ -1,4 +1,7 @@
-/** Simulates three whole nodes on virtual time, with disks that lose unsynced writes. A test drives them step by step, unlike the seeded simulator. */
+/**
+ * Simulates three nodes that run the production code on virtual time, with disks that lose unsynced writes. A test drives the nodes step by
+ * step, whereas the simulator in test/support/simulation draws its events from a seed.
+ */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { NodeCore } from '#node/core/node.js';

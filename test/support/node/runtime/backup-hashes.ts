@@ -1,4 +1,7 @@
-/** Speeds up the PBKDF2 hashes of the off-site backup's credentials. They are slow on purpose, so a table-driven test would spend seconds on them. */
+/**
+ * Speeds up the PBKDF2 hashes of the off-site backup's credentials. These hashes are slow on purpose, so a table-driven test would spend
+ * seconds on them.
+ */
 
 import crypto from 'node:crypto';
 import type { ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** Gives a ledger the writes of a node with 100 TSAs that are audited each minute, without the waits between them. */
+/** Ages a test ledger quickly: makes the writes that a node would make for 100 TSAs that are audited each minute, without waiting between the writes. */
 
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';

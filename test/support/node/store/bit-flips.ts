@@ -1,4 +1,4 @@
-/** Flips single bits in the table files of a closed ledger. Both engines lay a table out as data blocks, an index block and a footer. */
+/** Flips single bits in the table files of a closed ledger. RocksDB and LevelDB both lay a table out as data blocks, an index block and a footer. */
 
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

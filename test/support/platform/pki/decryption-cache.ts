@@ -1,7 +1,8 @@
 /**
  * Importing this makes the process, and the Node programs that it starts, cache the keys that they have decrypted. Each decryption takes
  * 600,000 iterations of PBKDF2, and a test about something else may open the same keys a hundred times. The first decryption is real. The
- * cache holds the key under the same passphrase with few iterations, so a wrong passphrase or a changed file finds nothing there.
+ * cache stores the key encrypted with the same passphrase, but with few iterations. A wrong passphrase or a changed key file misses the
+ * cache.
  */
 
 import crypto, { type KeyObject } from 'node:crypto';

@@ -1,7 +1,7 @@
 /**
  * Decides which simulated nodes may talk to each other. It applies the production rule of the peers listener (src/rpc/peers/admission.ts)
- * to the lists of members that the nodes have given to the network. A node dials a silent peer again and again, and shows the peer how the
- * members changed. That is how the dialling node learns that it is refused.
+ * to the lists of members that the nodes have given to the network. As in production, a node keeps dialling a silent peer, and presents the
+ * membership changes that it knows. From these attempts the dialling node learns if the peer refuses it.
  */
 import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { PeerAdmission } from '#rpc/peers/admission.js';

@@ -1,9 +1,9 @@
 /**
- * Models time in a cluster simulation: the true time, UTC(NICT) as it is served, and each host's oscillator, on which the production
- * clock (src/clock/core) runs: its estimators, bound and state machine, fed by NTP exchanges over a simulated path.
+ * Models time in a cluster simulation: the true time, the time that the reference serves, and each host's oscillator. The production clock
+ * code (src/clock/core) runs on that oscillator, and gets its NTP samples over a simulated network path.
  *
- * Checked here at every reading: the clock's stated interval contains the true time (promise.ts says under which assumptions), and
- * the served time does not go back.
+ * Every reading of a clock is checked: the stated interval must contain the true time (../promise.ts says under which assumptions), and the
+ * served time must not go back.
  */
 import { boundAt } from '#clock/core/bound.js';
 import type { Bound } from '#clock/core/bound.js';

@@ -1,6 +1,6 @@
 /**
  * Simulates one lifetime (a `History`) of a cluster, from its genesis or from a restore until every site is lost. Each lifetime has its own
- * machines and network, and the Raft invariants hold within it.
+ * machines and network, and the Raft invariants are checked for each lifetime separately.
  */
 import { decodeSnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
 import { bootstrapStateMachine } from '#state-machine/state-machine.js';

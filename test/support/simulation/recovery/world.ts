@@ -1,7 +1,7 @@
 /**
- * A simulation in which every site is lost and the cluster is restored from an old backup, once or twice. Stops, a rejection, audits and
- * notices follow the backup and are lost. Then people bring the service back, while processes crash and the network fails. In some runs
- * they also add and replace members before the old records have reached any new member.
+ * A simulation in which every site is lost and the cluster is restored from an old backup, once or twice. Stop orders, the rejection of an
+ * order, audits and notices happen after the backup, so their records are lost. Then people bring the service back, while processes crash
+ * and the network fails. In some runs they also add and replace members before the old records have reached any new member.
  */
 import type { StateMachine } from '#state-machine/api.js';
 import type { Order } from '#state-machine/orders/index.js';

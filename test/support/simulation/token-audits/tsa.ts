@@ -1,6 +1,6 @@
 /**
- * A simulated TSA that runs nothing of ours. It answers RFC 3161 requests with real DER and cheap signatures, misbehaves when it is told
- * to, and remembers for each token how wrong its clock truly was.
+ * Simulates a TSA that uses neither the SDK nor the agent. It answers RFC 3161 requests with real DER and cheap signatures, misbehaves when
+ * it is told to, and remembers for each token how wrong its clock truly was.
  */
 import type { Order } from '#state-machine/orders/index.js';
 import { deviceIdOf } from '#state-machine/orders/register-client.js';

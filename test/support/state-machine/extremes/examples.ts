@@ -1,6 +1,7 @@
 /**
- * Holds accepted commands of every kind, each with the history that makes it acceptable. Most come from the golden histories, which are replayed
- * at their own version and at the newest. Every signature passes here, so that a changed command needs no key.
+ * Holds an example of every kind of command that the state machine accepts, each with the earlier commands that it needs. Most examples
+ * come from the golden histories (recorded command sequences of earlier releases), which are replayed at their own state machine version
+ * and at the newest. Signatures are not checked here, so a test can change a command without signing it again.
  */
 
 import { sha256 } from '#base/crypto.js';

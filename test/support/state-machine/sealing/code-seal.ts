@@ -1,6 +1,6 @@
 /**
- * Computes and checks the code seal: the hashes of all code, in any module, that the state machine's `apply` can reach. Golden histories
- * cannot show that a changed parser still refuses every input that a release refuses, so each change of that code needs a person's
+ * Computes and checks the code seal: the hashes of all code, in any module, that the state machine's `apply` can reach. Replaying recorded
+ * commands cannot show that a changed parser still refuses every input that a release refuses. So each change of that code needs a person's
  * confirmation that the released versions behave as before.
  */
 

@@ -1,6 +1,7 @@
 /**
- * Loaded into a test process by ./golden-maker.ts. Keeps each history that the tests take to the newest state machine version, if the history
- * shows something that the golden histories of that version lack.
+ * Records new golden histories (sequences of commands with their results). ./golden-maker.ts loads this file into a test process. A test's
+ * history is kept if it reaches the newest state machine version, and has a record field or a sequence of record types that the golden
+ * histories of that version lack.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

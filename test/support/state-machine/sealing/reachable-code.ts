@@ -1,6 +1,6 @@
 /**
- * Finds the code that some functions can reach, and hashes that code for each file. The unit is a top-level declaration, so a file can gain
- * a function for other callers and keep its hash.
+ * Finds the code that some functions can reach, and hashes that code for each file. Only the reachable top-level declarations are hashed,
+ * so a file keeps its hash when it gains a function for other callers.
  *
  * The hash covers the syntax tree of the compiled code, in the ESTree standard. Comments, types, formatting, the order of declarations and
  * the versions of the tools therefore change nothing. A bundler's tree shaking would not do, because its output changes with its version.

@@ -1,4 +1,4 @@
-/** Tests when a node's clock may use the error bound with which it last served time to check the reference for a jump. */
+/** Tests when a node's clock may still trust the time and error bound that it last served, which it uses to detect a jump of the reference. */
 
 import test from 'ava';
 import { boundFromSample } from '#clock/core/bound.js';

@@ -1,6 +1,6 @@
 /**
- * Tests that, after a small jump of the reference, three sites serve an interval that contains both the old and the new time (the hull). The
- * clocks settle on one time only after a proof, or after an operator's release.
+ * Tests that, after a small jump of the reference, three sites serve an interval that contains both the old and the new time (the hull).
+ * The clocks narrow that interval only when one of the two times is proved right, or when an operator tells them to follow the reference.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Tests that, when the reference contradicts a clock whose oscillator the peers confirm, the majority of the reference's server addresses
- * decides. A change of the network route does not stop the clock.
+ * Tests how a clock resolves a contradiction with the reference when the peers confirm that the clock's oscillator is sound. The clock asks
+ * all server addresses of the reference, and their majority decides. A change of the network route must not stop the clock.
  */
 
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * Tests that a clock's error bound stays true if its frequency standard stepped while unreachable. Confirming the standard's offset afterwards
- * proves only that any step was small.
+ * Tests that a clock's error bound stays true if the time of its frequency standard jumped while the standard was unreachable. When the
+ * standard responds again, its agreement with the clock rules out only a large jump, so the bound must allow for a small one.
  */
 
 import test from 'ava';

@@ -1,4 +1,4 @@
-/** Tests nodes that start with a build that cannot read their ledgers, both when this happens to one node at a time and to all nodes at once. */
+/** Tests nodes that restart with a build of the program that cannot read their stored ledgers: one node at a time, and all nodes at once. */
 
 import test from 'ava';
 import type { FormerLedger } from '#audit/storage.js';

@@ -1,4 +1,4 @@
-/** Tests, on whole nodes, that a member which was added by an order but has not joined yet does not count in the comparison of clocks. */
+/** Tests, in a simulated cluster, that a member which was added by an order but has not joined yet does not count in the comparison of clocks. */
 
 import test from 'ava';
 import { makeGenesis, memberNamed } from '../../../../support/simulation/genesis.js';

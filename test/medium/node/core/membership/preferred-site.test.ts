@@ -1,4 +1,4 @@
-/** Tests, on whole nodes, that leadership moves to the preferred site and returns there, but never to a node whose clock serves no time. */
+/** Tests, in a simulated cluster, that leadership moves to the preferred site and returns there, but never to a node whose clock serves no time. */
 
 import test from 'ava';
 import { S, SmallCluster, type SmallNode } from '../../../../support/node/core/small-cluster.js';

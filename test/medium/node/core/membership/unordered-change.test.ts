@@ -1,4 +1,4 @@
-/** Tests, on whole nodes, that an alarm is raised if a leader changes the voters without an order. */
+/** Tests, in a simulated cluster, that an alarm is raised if a leader changes the voters without an order. */
 
 import test from 'ava';
 import type { NodeCore } from '#node/core/node.js';

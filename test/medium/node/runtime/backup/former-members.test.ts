@@ -1,4 +1,4 @@
-/** Tests that the key copies of a former member are removed from backups, and that no backup is restored under that member's name. */
+/** Tests that the copies of a former member's keys are removed from backups, and that no backup can be restored as a node with that member's name. */
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

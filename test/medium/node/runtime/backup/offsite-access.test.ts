@@ -1,6 +1,7 @@
 /**
- * Tests the hashes of the credentials for the off-site backup, which show whether the copy of those credentials in the physical safe is
- * outdated. A missed change leaves a useless copy, and a needless change of the hashes raises a false alarm.
+ * Tests the hashes by which a node notices that its credentials for the off-site backup differ from the copy in the safe. If the hashes
+ * miss a change of the credentials, the safe keeps a useless copy. If the hashes change while the credentials do not, the node raises a
+ * false alarm.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

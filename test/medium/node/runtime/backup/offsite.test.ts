@@ -1,4 +1,4 @@
-/** Tests `taad offsite` with the real restic. test/slow/node/runtime/backup has the faults of a storage that restic retries for a minute. */
+/** Tests `taad offsite` with the real restic. Storage faults are tested in test/slow/node/runtime/backup, because restic retries them for a minute. */
 
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync, readFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';

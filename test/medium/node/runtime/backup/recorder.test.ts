@@ -1,4 +1,4 @@
-/** Tests how a node proposes, in order, the records that runs of `taad backup` have left in files. */
+/** Tests that a node gets the reports of `taad backup` runs, which wait in files, recorded in the audit log in the order of the runs. */
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import test from 'ava';

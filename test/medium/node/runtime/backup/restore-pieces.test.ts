@@ -1,4 +1,7 @@
-/** Tests how a restore replaces a file that the backup has lost. ./lost-files.test.ts has copies of other clusters, and erased documents. */
+/**
+ * Tests how a restore replaces a file that is missing from the backup. ./lost-files.test.ts covers replacements that come from another
+ * cluster's backup, and documents that were erased on purpose.
+ */
 
 import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

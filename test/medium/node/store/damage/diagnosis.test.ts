@@ -1,6 +1,6 @@
 /**
- * Tests the diagnosis of a damaged ledger: whether rewriting a value repairs it, or a rebuild is needed. A write into a damaged table would
- * make the storage engine refuse all writes.
+ * Tests the diagnosis of a damaged ledger: whether rewriting a value repairs it, or a rebuild is needed. The distinction matters because a
+ * rewrite that meets a damaged table file makes the storage engine refuse all further writes.
  */
 
 import test from 'ava';

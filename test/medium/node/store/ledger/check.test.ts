@@ -1,4 +1,7 @@
-/** Tests the checks of a ledger that is still being fetched from peers. Such a ledger may have gaps, of which an older state snapshot knows nothing. */
+/**
+ * Tests the integrity checks of a ledger that is being filled from peers. Such a ledger may have gaps, so the node must not fall back on a
+ * state snapshot from before the filling began.
+ */
 
 import test from 'ava';
 import { openKeyValueStore } from '#node/store/engines/kv.js';

@@ -1,4 +1,7 @@
-/** Tests that stored values of the Raft log are refused if they have sound checksums but contradict each other, or change while the log is open. */
+/**
+ * Tests that a Raft log is refused as damaged if the values that it has stored contradict each other, although each has a valid checksum.
+ * Stored values that change on disk while the log is open are refused too.
+ */
 
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,7 @@
-/** Tests that a damaged Raft log counts as repairable in place exactly when no vote or acknowledged entry may have been forgotten. */
+/**
+ * Tests that a node may repair its damaged Raft log in place if, and only if, the damage cannot have made the node forget its vote or how
+ * far its acknowledged entries reach.
+ */
 
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

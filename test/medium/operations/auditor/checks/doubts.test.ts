@@ -1,4 +1,7 @@
-/** Tests how doubts from earlier state machine versions are found in the log and entered by order, and how `taactl audit verify` checks them. */
+/**
+ * Tests how doubts that arose under earlier state machine versions are found in the log and added to the replicated state with `taactl
+ * doubt enter`. Also tests how `taactl audit verify` checks the added doubts.
+ */
 
 import test from 'ava';
 import { doubtsFromLog } from '#operations/auditor/evidence/doubts-from-log.js';

@@ -1,4 +1,7 @@
-/** Tests that the verification of a log finds validly signed records that break the audit rules. A quorum of log keys could write such records. */
+/**
+ * Tests that the verification of a log finds validly signed records that break the audit rules. Anybody who holds the log-signing keys of a
+ * quorum of nodes could forge such records.
+ */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'ava';

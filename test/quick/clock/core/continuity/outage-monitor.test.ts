@@ -1,6 +1,6 @@
 /**
- * Tests that neither one packet nor one server address can show a clock to have been wrong in an outage of the reference, because that verdict
- * puts the whole outage in doubt.
+ * Tests that, when the reference returns after an outage, one packet or one server address is not enough to conclude that the node's clock
+ * was wrong. That conclusion would put the whole outage in doubt.
  */
 
 import test from 'ava';

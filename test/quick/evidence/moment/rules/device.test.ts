@@ -1,4 +1,4 @@
-/** Tests how the answer about one device changes if the token may come from another device that the evidence does not name. */
+/** Tests that a No about a token becomes Not shown if the token may come from another device, which the evidence does not name. */
 
 import test from 'ava';
 import type { DeviceFacts } from '#evidence/moment/rules/device.js';

@@ -1,4 +1,4 @@
-/** Tests which of the surviving entries, and which vote, the repair of a damaged Raft log may change. */
+/** Tests when the repair of a damaged Raft log removes entries that survived the damage, and when the repair forgets the node's vote. */
 
 import test from 'ava';
 import type { StoredLog } from '#raft/storage.js';

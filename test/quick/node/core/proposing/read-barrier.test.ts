@@ -1,4 +1,4 @@
-/** Tests how long a read waits for Raft to confirm that the node's state is current, on whole nodes with virtual time. */
+/** Tests how long a read waits for Raft to confirm that the node's state is current, in a simulated cluster on virtual time. */
 
 import test from 'ava';
 import type { NodeCore } from '#node/core/node.js';

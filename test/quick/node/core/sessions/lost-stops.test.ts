@@ -1,4 +1,4 @@
-/** Tests how a node that knows of no recovery handles a device that reports a stop of which the log has no record. */
+/** Tests how a node handles a device that reports a stop order of which the log has no record, when no recovery explains the missing record. */
 
 import test from 'ava';
 import { LedgerError } from '#audit/errors.js';

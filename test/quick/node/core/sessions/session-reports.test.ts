@@ -1,6 +1,6 @@
 /**
- * Tests that a node announces to a device its registered units and the end of its service. From the units, the agent decides whether today's
- * tokens would get a Yes.
+ * Tests that a node announces to a device its registered units and the end of its service. The device's agent needs that list of units to
+ * tell whether the tokens that the TSA signs today would get a Yes.
  */
 
 import test from 'ava';

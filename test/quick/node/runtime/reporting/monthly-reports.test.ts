@@ -1,4 +1,7 @@
-/** Tests how a node retries when it cannot make or confirm a monthly report at once. Another node would take over only after ten minutes. */
+/**
+ * Tests how a node retries when it cannot make or confirm a monthly report at once. Without retries, the report would wait ten minutes for
+ * another node to take over.
+ */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';

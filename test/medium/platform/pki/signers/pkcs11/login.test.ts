@@ -1,4 +1,7 @@
-/** Tests which PIN is sent to a PKCS#11 token, and how often. A few wrong PINs lock the token, while withholding the right PIN stops the node. */
+/**
+ * Tests which PIN is sent to a PKCS#11 token, and how often. Too many attempts with a wrong PIN lock the token, but a node that gives up on
+ * the right PIN cannot sign.
+ */
 
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
