@@ -1,4 +1,4 @@
-/** The option `--genesis-hash` of the commands that install a genesis. Anybody can make a genesis, so none is installed without its fingerprint. */
+/** The option `--genesis-hash` of the commands that install a genesis. Anybody can make a genesis, so the user must give its fingerprint. */
 
 /**
  * An empty value, as from a shell variable that is not set, counts as none.

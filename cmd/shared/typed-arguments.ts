@@ -1,6 +1,6 @@
 /**
- * Normalises a command line before a program parses it, for example by expanding `~`. Bash leaves the `~` in `--out=~/ca` as it is, and the
- * shells of Windows never expand `~`. A CA's key would then land in a new folder named `~`, which invites `rm -r ~`.
+ * Normalises a command line before a program parses it, for example by expanding `~`. Bash leaves the `~` in `--out=~/ca` as it is, and the shells of
+ * Windows never expand `~`. A CA's key would then land in a folder named `~`, and removing that with `rm -r ~` would delete the home directory.
  */
 
 import { homedir } from 'node:os';

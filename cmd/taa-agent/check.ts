@@ -1,4 +1,4 @@
-/** `taa-agent check`: prints one line for each finding. On a terminal, a sentence that sums them up comes first. */
+/** `taa-agent check`: checks the agent's set-up, and prints one line for each result. On a terminal, a one-sentence summary comes first. */
 
 import { checkAll, serviceCode } from '#agent/check.js';
 import type { AgentConfig } from '#agent/config.js';

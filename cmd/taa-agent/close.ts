@@ -1,4 +1,4 @@
-/** `taa-agent close`: after the agent has ended, sets all of the agent's configured outputs to "closed", which tells the TSA not to issue. */
+/** `taa-agent close`: after the agent has ended, sets every configured signal from the agent to its TSA (the *outputs*) to "must not issue". */
 
 import { closeAfterEnd } from '#agent/closing.js';
 import { log } from './log.js';

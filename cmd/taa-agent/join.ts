@@ -1,4 +1,4 @@
-/** `taa-agent request`, `enrol` and `announce`: the TSA's steps of joining, and of adding a unit (docs/guides/tsa/joining.md). */
+/** `taa-agent request`, `enrol` and `announce`: the commands with which a TSA joins a TAA or adds a unit (docs/guides/tsa/joining.md). */
 
 import { existsSync, lchownSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';

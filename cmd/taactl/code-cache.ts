@@ -1,7 +1,7 @@
 /**
  * Runs the bundled taactl (scripts/join-programs.js) with V8's code cache from the last run, because compiling takes half of a short command's
- * time. The cache is saved after the command. Node's built-in compile cache is saved before a module runs, when hardly any function is
- * compiled.
+ * time. The cache is saved after the command. Node's built-in compile cache is no substitute: it is saved before a module runs, when hardly
+ * any function is compiled.
  */
 
 import {

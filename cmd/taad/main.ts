@@ -1,7 +1,7 @@
 /**
- * The daemon. `taad --config FILE` runs a node, and `--check-config FILE` checks the configuration and which failures it survives. `backup`
- * and `restore` copy the records, `recover` continues with one member after the majority was lost for good, and `move-ledger` changes the
- * ledger's engine. `lab` (the laboratory) and `build-rocksdb` exist in every kind of installation.
+ * The daemon. `taad --config FILE` runs a node, and `--check-config FILE` checks the configuration, and says which failures such a node
+ * survives. `backup` and `restore` copy the records, `recover` continues with one member after the majority was lost for good, and
+ * `move-ledger` changes the ledger's storage engine. `lab` starts the laboratory, and `build-rocksdb` compiles RocksDB.
  */
 
 import { operatorMessage, stackOf } from '#platform/program/failure.js';

@@ -1,4 +1,4 @@
-/** A program's commands as data. The help, the manual pages, the reference and the shell completion are all derived from it. */
+/** Describes a program's commands as data, from which the help, the manual pages, the reference and the shell completion are all derived. */
 
 /** What a command says about itself. */
 export interface CommandHelp {

@@ -1,6 +1,6 @@
 /**
- * Prints a command's result as one document. JSON and YAML carry the same value, with stable camelCase keys, bytes as lower-case hex, and
- * 64-bit integers as decimal strings with plain numbers beside them. Tables are for people.
+ * Prints a command's result as a table, JSON or YAML. JSON and YAML carry the same value, with stable camelCase keys, bytes as lower-case hex,
+ * and 64-bit integers as decimal strings with plain numbers beside them (./plain-numbers.ts).
  */
 
 import { accessSync, constants, lstatSync, realpathSync, statSync, writeFileSync } from 'node:fs';

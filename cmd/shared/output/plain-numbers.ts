@@ -1,6 +1,6 @@
 /**
- * Adds a plain number beside each 64-bit integer, which is a decimal string because JSON readers would round it: `limitSeconds` beside
- * `limitNs`, `termNumber` beside `term`. Fields are chosen by key, because a subscriber may be called 123.
+ * Adds a JSON number beside each 64-bit integer in the output, such as `termNumber` beside `term`. The integer itself is a decimal string,
+ * which JSON readers cannot round. Such fields are recognised by their key, because a string of digits may also be a subscriber's name.
  */
 
 import type { Json } from './output.js';

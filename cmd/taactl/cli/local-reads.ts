@@ -1,4 +1,4 @@
-/** Lists the commands that must not wait for a quorum: emergency restrictions such as a stop, and commands that examine or recover a broken cluster. */
+/** Lists the commands whose reads must not wait for a quorum: emergency orders such as a stop, and commands that examine or recover a broken cluster. */
 
 const commands = [
   'client stop',

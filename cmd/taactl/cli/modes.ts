@@ -1,4 +1,4 @@
-/** --watch and --dry-run, which change how a whole command runs. A command without such a mode refuses the option before it acts. */
+/** Handles `--watch` and `--dry-run`, which change how a whole command runs. A command that does not support one of them refuses it before acting. */
 
 import type { Argv } from 'yargs';
 import { usageError } from '#operations/cluster-client/errors.js';

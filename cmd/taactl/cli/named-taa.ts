@@ -1,4 +1,4 @@
-/** The flags that say which TAA the user trusts. A genesis found in an archive, backup or copied data directory is trusted only with its fingerprint. */
+/** The flags that say which TAA the user trusts. A genesis in an archive, backup or data directory counts only if the user gives its fingerprint. */
 
 import { join } from 'node:path';
 import type { Language } from '#base/language.js';

@@ -1,6 +1,6 @@
 /**
- * Checks a flag that names an output file. A forgotten word, as in `--report invoice.html other.txt`, must not overwrite a document, so a
- * command replaces only a file that an earlier run could have written.
+ * Checks a flag that names an output file. A user who forgets the file name, as in `--report invoice.html other.txt`, must not overwrite the
+ * invoice. So a command replaces an existing file only if that file looks like the command's own output.
  */
 
 import { statSync } from 'node:fs';

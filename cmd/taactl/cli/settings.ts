@@ -1,6 +1,6 @@
 /**
- * Resolves where a command connects and as whom: flags override the environment, which overrides the context file. The cluster id comes
- * from the certificate, so a wrong address cannot lead to another cluster.
+ * Resolves where a command connects and as whom: flags override the environment, which overrides the context file. The expected cluster id
+ * comes from the user's TLS certificate, so a wrong address cannot lead to another cluster.
  */
 
 import { homedir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Asks for confirmation before an order is signed. Only a person at a terminal is asked; a script or a dry run continues. */
+/** Asks for confirmation before an order is signed. Only a person at a terminal is asked; a script or a dry run is not. */
 
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { isNamedExactly, lookUpDevice } from '#operations/cluster-client/device-lookup.js';

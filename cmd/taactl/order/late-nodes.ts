@@ -1,4 +1,4 @@
-/** Finds the nodes that have not yet applied a committed order, and so still act on the earlier state. */
+/** Finds the nodes that have not yet applied a committed order, and so still behave as before that order. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '#operations/cluster-client/connection.js';

@@ -1,6 +1,6 @@
 /**
- * The steps that most `taactl` commands share to give an order: find its target, check it, sign and submit it, and print the result as one
- * document. Under `--dry-run`, the order is only shown.
+ * The steps that most `taactl` commands share to give an order: look up the device that the user named, check the order's effects, sign and
+ * submit the order, and print the result. Under `--dry-run`, the order is only shown.
  */
 
 import type { Order } from '#state-machine/orders/index.js';

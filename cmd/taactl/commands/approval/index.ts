@@ -1,6 +1,6 @@
 /**
- * `taactl approval …`: orders that need further signatures. Such an order is identified by the leaf index of its proposal. `show` prints
- * the SHA-256 of the statement, and `approve` signs only a statement with that hash.
+ * `taactl approval …`: orders that need further signatures. Such an order is identified by the leaf index of its proposal. `show` prints the
+ * SHA-256 of the order's signed content (the *statement*), and `approve` signs only a statement with that hash.
  */
 
 import type { CommandHelp } from '../../../shared/help/description.js';

@@ -1,4 +1,4 @@
-/** `taactl ca enrol`: issues a certificate and an enrolment file for each request of a node or a person in a folder. */
+/** `taactl ca enrol`: issues a certificate and an enrolment file for each request file in a folder, from nodes and people. */
 
 import { join } from 'node:path';
 import { shellQuote } from '#base/safe-text.js';

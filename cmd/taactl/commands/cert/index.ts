@@ -1,4 +1,4 @@
-/** `taactl cert …`: time-audit certificates: show what one states, fetch its receipt, verify both offline. */
+/** `taactl cert …`: shows what a time-audit certificate states, fetches its receipt, and verifies both offline. */
 
 import { posixLabel } from '#base/calendar.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';

@@ -1,4 +1,4 @@
-/** Prints an answer of src/evidence/answer: as text with the answer on the first line, or as a document for programs. */
+/** Prints a verifier's answer (src/evidence/answer): as text with the answer on the first line, or as JSON or YAML for programs. */
 
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';

@@ -1,6 +1,6 @@
 /**
- * `taactl cert verify`: checks that evidence is genuine, and reports what it says about a certificate or a moment. These are separate
- * results: a genuine certificate says nothing about times that it does not cover, or about later findings.
+ * `taactl cert verify`: checks that evidence is genuine, and reports what it says about a certificate or a moment. These are separate results:
+ * a genuine certificate says nothing about times that it does not cover, or about doubts that were recorded later.
  */
 
 import { hexOf } from '#base/bytes.js';

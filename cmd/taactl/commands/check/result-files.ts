@@ -1,4 +1,4 @@
-/** Writes the files of `--report` and `--csv-file`. A time-stamped document can be HTML or CSV too, so only an earlier result is overwritten. */
+/** Writes the files of `--report` and `--csv-file`. A time-stamped document can be HTML or CSV too, so only the output of an earlier check is replaced. */
 
 import { bytesOf } from '#base/bytes.js';
 import type { Language } from '#base/language.js';

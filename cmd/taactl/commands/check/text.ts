@@ -1,4 +1,4 @@
-/** Formats the result of `taactl check` for each document as text. No layout drops a table cell, because any cell may hold an answer. */
+/** Formats the result of `taactl check` for each document as text. Even a narrow terminal gets every column, because any column may hold an answer. */
 
 import type { Language } from '#base/language.js';
 import { shownAnswer } from '#evidence/answer/answer.js';

@@ -1,4 +1,4 @@
-/** `taactl client …`: the audited devices. Commands that change something are signed with the key of the person. */
+/** `taactl client …`: manages the audited devices. A command that changes something gives an order, which the user's key signs. */
 
 import type { CommandHelp } from '../../../shared/help/description.js';
 import type { Argv } from 'yargs';

@@ -1,7 +1,7 @@
 /**
- * `taactl client add-unit`, `approve-unit`, `remove-unit`: the certificates of time-stamping units, which tie a time-stamp to a device.
- * Register a new certificate before it is used, and keep the old one until nobody asks about its time-stamps between two audits any more.
- * One certificate may serve several devices, as in a shared HSM.
+ * `taactl client add-unit`, `approve-unit`, `remove-unit`: manage the X.509 certificates of a device's time-stamping units, by which a token
+ * is traced to the device. Register a new unit before it signs, and remove the old unit only on a later day (docs/guides/tsa/agent.md).
+ * Several devices may register the same certificate, for example if they share an HSM.
  */
 
 import type { Order } from '#state-machine/orders/index.js';

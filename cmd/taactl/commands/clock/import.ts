@@ -1,4 +1,4 @@
-/** `taactl clock import …`: records corrections that become known later, beside the original measurements. */
+/** `taactl clock import …`: records offsets that become known later, from GNSS common view or BIPM's Circular T. The original measurements stay. */
 
 import { parseCircularT } from '#base/time/circular-t.js';
 import type { CommonView } from '#base/time/common-view.js';

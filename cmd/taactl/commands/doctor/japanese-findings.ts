@@ -1,6 +1,6 @@
 /**
- * Words the findings of `taactl doctor` and `taactl status` in Japanese. An English message is the sentence that a node has sent. A Japanese
- * message is made of the title and remedy from the catalogue of findings instead, and ends with the node's sentence, which is marked as English.
+ * Words the findings of `taactl doctor` and `taactl status` in Japanese. Nodes describe a finding only in English. So a Japanese message takes
+ * its title and remedy from the catalogue of findings, and ends with the node's own sentence, marked as English.
  */
 
 import { NO_DETAIL } from '#operations/operator/doctor/finding.js';

@@ -1,4 +1,4 @@
-/** `taactl doubt`: shows the doubts about certificates and moments, and gives the orders that add, confirm, correct, withdraw or enter a doubt. */
+/** `taactl doubt`: shows the doubts, and gives the orders that add, confirm, correct or withdraw a doubt, or copy old doubts from the log into the state. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { approvedLeapTable } from '#operations/cluster-client/log/approved-leap-table.js';

@@ -1,4 +1,4 @@
-/** `taactl expiry`: lists everything that will expire or reach a cap, and runs the cluster's two steps of the yearly certificate renewal. */
+/** `taactl expiry`: lists everything that will expire or reach a cap, exports X.509 certificates for renewal, and uploads the renewed ones. */
 
 import { shellQuote } from '#base/safe-text.js';
 import { urgencies, urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';

@@ -1,6 +1,6 @@
 /**
- * `taactl key compromise`: reports a private key that somebody else may have. It bans the key permanently wherever the cluster knows it,
- * lists the certificates in doubt, and writes a revocation request for a certificate of another CA.
+ * `taactl key compromise`: reports a private key that somebody else may have. The command bans the key permanently, and lists the audit
+ * certificates that are now in doubt. If an outside CA certified the key, the command writes a revocation request for that CA.
  */
 
 import { approvedLeapTable } from '#operations/cluster-client/log/approved-leap-table.js';

@@ -1,4 +1,4 @@
-/** `taactl key lost`: records that a replaced key cannot be destroyed. */
+/** `taactl key lost`: records that a node's former signing key was lost with its PKCS#11 token, so that the node stops trying to destroy the key. */
 
 import { usageError } from '#operations/cluster-client/errors.js';
 import { requiredString } from '../../../shared/options.js';

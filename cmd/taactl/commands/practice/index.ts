@@ -1,4 +1,4 @@
-/** `taactl practice …`: writes and publishes the TAA policy (運用規程), the practice statement. `taactl policy` is what nodes enforce. */
+/** `taactl practice …`: writes and publishes the TAA policy (運用規程), a document for people. The rules that nodes enforce are in `taactl policy`. */
 
 import { join } from 'node:path';
 import { dayText } from '#platform/files/written-day.js';

@@ -1,7 +1,7 @@
 /**
- * `taactl recovery …`: makes the file with which a cluster continues after its majority was lost for good. An administrator orders it,
- * members' log keys sign it wherever they are kept, and `taad recover` carries it out. No running node is needed. The steps after the node
- * runs again are in ./commands.ts.
+ * `taactl recovery …`: makes the file with which a cluster continues after its majority was lost for good. An administrator signs the file
+ * first. It is then taken to each place that has a member's checkpoint-signing key (*log key*) for a further signature, and finally to
+ * `taad recover`. No running node is needed. The steps after the node runs again are in ./commands.ts.
  */
 
 import { ABANDONED_HISTORY } from '#platform/wire/missing-history.js';

@@ -1,4 +1,4 @@
-/** `taactl register incident`: reads from the log an incident's timeline, and the certificates that it puts in doubt. */
+/** `taactl register incident`: reads from the log an incident's timeline, and the audit certificates that the incident puts in doubt. */
 
 import { approvedLeapTable } from '#operations/cluster-client/log/approved-leap-table.js';
 import { taiNs } from '#base/time/types.js';

@@ -1,4 +1,4 @@
-/** Warns before an order shows documents to all subscribers. If that looks like a mistake, a person at a terminal is also asked. */
+/** Warns before an order shows documents to all subscribers. If the sharing looks like a mistake, a person at a terminal must also confirm it. */
 
 import { READ_BY_ALL, type Sharing } from '#operations/operator/register/sharing.js';
 import { warnerOf, type GlobalFlags, type Session } from '../../cli/settings.js';
