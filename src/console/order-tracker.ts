@@ -1,8 +1,8 @@
 /**
  * Submits signed orders, and follows those whose outcome is unknown, for example because the cluster had no majority.
  *
- * Following an order means submitting the same signed bytes again. The cluster remembers the outcome under the order's nonce, so the order
- * acts once and every submission gets the same response. The cluster forgets an order when it expires, and then only the log can tell.
+ * Following an order means submitting the same signed bytes again. The cluster remembers the outcome under the order's nonce, so the order acts once and
+ * every submission gets the same response. Once the order has expired, the cluster forgets it, and only the log shows the outcome.
  */
 
 import { equalBytes, hexOf } from '#base/bytes.js';

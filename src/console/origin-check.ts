@@ -1,4 +1,4 @@
-/** Origin and token checks for the console's server. Any local user, and any page in a local browser, can reach loopback. */
+/** Checks the origin and access token of each request to the console's server, because any local user or local web page can reach loopback. */
 
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';

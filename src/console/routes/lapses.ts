@@ -1,4 +1,4 @@
-/** Finds the periods in which a TSA had no lease. A disconnected TSA requests no audits, so its audit history alone would not show these periods. */
+/** Finds the periods in which a TSA had no lease. A disconnected TSA is not audited, so a list of its audits would show no failure for these periods. */
 
 import type { Span } from '#reporting/reports/core/format.js';
 import { addSpan, endSpansAt, subtractSpans } from '#reporting/reports/core/spans.js';

@@ -1,4 +1,4 @@
-/** The banner with which every page opens while the service is down. Staff read the cause, and a subscriber reads that the fault is the TAA's. */
+/** The banner with which every page opens while the service is down. It tells staff the cause, and tells a subscriber that the TAA is at fault. */
 
 import { verdictTexts, type ServiceVerdict } from '../../reporting/diagnosis/verdicts.js';
 import { route, type EmptyQuery } from './api.js';

@@ -1,4 +1,4 @@
-/** The banner above a page whose data came from a node that could not prove that it is current. */
+/** The banner above a page whose data came from a node that could not prove that its state is current. */
 
 import { banner } from './components.js';
 import { span } from './format.js';

@@ -1,6 +1,6 @@
 /**
- * Holds the Log page's sentences for record types that cover several cases, such as a key that was added, suspended or restored. One field of the
- * record selects the sentence, whereas the general description of the type lists all cases.
+ * Holds the Log page's sentences for record types that cover several cases, such as a key that was added, suspended or restored. One field of
+ * the record selects the sentence for its case.
  */
 
 import type { Bilingual } from '../language.js';

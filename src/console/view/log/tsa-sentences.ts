@@ -1,6 +1,6 @@
 /**
- * The console's English sentences for the records about a TSA. They replace the descriptions of the record catalogue, which call a TSA a
- * "device", and which belong to the sealed code of the state machine.
+ * The console's English sentences for the records about a TSA. The state machine's own descriptions of the record types call a TSA a "device",
+ * and cannot be reworded, because released state machine code must not change.
  */
 
 import type { Child } from '../html.js';
