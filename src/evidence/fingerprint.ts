@@ -1,7 +1,7 @@
 /**
- * Checks a genesis against the fingerprint of the TAA that the user trusts. Anybody can make a genesis, so a genesis that came with the
- * evidence counts only if the user has given its *fingerprint*, the one value that a TAA publishes: the SHA-256 of the genesis document
- * without the signatures. `sha256sum genesis` prints another value, which the TAA policies of release 0.12 and earlier state.
+ * Checks a genesis against the fingerprint of the TAA that the user trusts. Anybody can make a genesis, so a genesis that came with the evidence counts
+ * only if the user has given its *fingerprint*, the one value that a TAA publishes: the SHA-256 of the genesis document without the signatures.
+ * `sha256sum genesis` prints another value, which appears in the TAA policy documents that release 0.12 and earlier wrote.
  */
 
 import { exceedsBudget } from '#base/cbor/budget.js';

@@ -1,7 +1,7 @@
 /**
- * Encodes and verifies the receipt of a monthly report. The receipt takes the place of a signature for a subscriber, who cannot derive the
- * report from the log. It proves two records under one published checkpoint: that a node derived a report with this hash, and that the
- * cluster confirmed the report.
+ * Encodes and verifies the receipt of a monthly report. A subscriber cannot derive the report from the log, and so checks the receipt, as one
+ * would check a signature. The receipt proves two records under one published checkpoint: that a node derived a report with this hash, and
+ * that the cluster confirmed the report.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,13 +1,13 @@
 /**
- * Decides whether a provisional answer is *overdue*, or only has to wait for later evidence. Whoever sends the evidence can make any answer
- * provisional, by leaving out the doubts file or by sending the files of an earlier day. A program must not accept an overdue answer, so
- * `taactl` exits with 6.
+ * Decides whether a provisional answer only has to wait for later evidence, or is *overdue*: final evidence should exist by now, or never
+ * will. Whoever sends the evidence can make any answer provisional, by leaving out the doubts file or by sending the files of an earlier day.
+ * A program must not accept an overdue answer, so `taactl` then exits with code 6.
  *
  *   token ── two days ── settlement ───── seven days ─────┬──────────▶ the reader's present
  *   unsettled evidence:  [────────── waits ──────────────][─ overdue ─▶
  *
- * Evidence that comes straight from a running cluster is judged without a present time, because no sender has chosen that evidence. An
- * answer is then overdue only if it can never become final.
+ * Evidence that comes straight from a running cluster is never too old, because no sender has chosen that evidence. An answer is then overdue
+ * only if it can never become final.
  */
 
 import { min } from '#base/time/arithmetic.js';

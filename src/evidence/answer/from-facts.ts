@@ -1,10 +1,10 @@
 /**
- * Combines the facts that several sources of evidence prove about a token (./token-facts.ts), and derives the answer from the result. The
- * result has the same type as a source. So one function first combines the sources of each TAA, and then the results of the TAAs.
+ * Combines the facts that several sources of evidence prove about a token (./token-facts.ts), and derives the answer from the result. The combined facts
+ * have the same type as the facts of one source. So one function first combines the sources of each TAA, and then the results of the TAAs.
  *
- * Whoever sends files chooses which devices, dates and records the files cover. So no source is ever chosen in place of another. Invariant:
- * an *objection* to the token, such as a doubt, from any source counts until one of the proofs in `endings` removes it, in whatever order
- * the files came.
+ * Whoever sends files chooses which devices, dates and records the files cover. So every source counts, and none replaces another. Invariant:
+ * an *objection* to the token, such as a doubt, from any source counts until other evidence refutes it by a rule in `endings`, in whatever
+ * order the files came.
  */
 
 import { max } from '#base/time/arithmetic.js';

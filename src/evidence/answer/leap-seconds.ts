@@ -1,7 +1,7 @@
 /**
- * Converts between UTC and TAI with the leap seconds of the cluster. A verifier does not know the leap seconds that came after its own
- * version was published, but every certificate states the TAI − UTC that the cluster's approved list gave at its measurement. TAI − UTC
- * changes only at the end of a UTC month, so one audit gives the value for the whole month.
+ * Converts between UTC and TAI with the leap seconds of the cluster. A verifier does not know the leap seconds that came after its software
+ * release, but every certificate states the TAI − UTC that the cluster's approved list gave at its measurement. TAI − UTC changes only at the
+ * end of a UTC month, so one audit gives the value for the whole month.
  */
 
 import {

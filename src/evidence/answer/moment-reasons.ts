@@ -1,6 +1,6 @@
 /**
- * Chooses the reasons for an answer that rests on individual audits, and not on a coverage statement: which device decides, which part of
- * the answer (./parts.ts), and what the user can do. The short result for the holder of a document and the full description for an auditor
+ * Chooses the reasons for an answer that rests on individual audits, and not on a coverage statement: which device and which part of the
+ * answer (./parts.ts) decided, and what the user can do. The short result for the holder of a document and the full description for an auditor
  * both use `momentReasons`.
  */
 

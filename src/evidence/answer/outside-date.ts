@@ -6,8 +6,8 @@
  *   true time      ── genTime ── list ── anchor ─────── two days ─────── list of a copy ── anchor ──
  *                                        in time                                           late
  *
- * Invariant: under the demand, a token that is dated more than two days ago gets a yes or a provisional answer only with an anchor in time.
- * The demand makes no answer better.
+ * Invariant: under the demand, a token that is dated more than two days ago gets a yes or a provisional answer only if an anchor dates its
+ * record to within two days of the token. The demand makes no answer better.
  */
 
 import { hexOf } from '#base/bytes.js';

@@ -6,8 +6,8 @@
  *   the new TAA serves                   [─────────────────────────]
  *   whose no counts      [───── old ─────][─ both ─][───── new ─────]
  *
- * ./from-facts.ts decides. This file adds the key thefts that each TAA knows of. It also names every other TAA in the answer's reason, so
- * that the holder notices if the evidence of a TAA is missing.
+ * ./from-facts.ts decides the answer. This file adds the key thefts that each TAA knows of. It also names every other TAA in the answer's
+ * reason, so that the holder notices if the evidence of a TAA is missing.
  */
 
 import { hexOf } from '#base/bytes.js';

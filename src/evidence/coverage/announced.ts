@@ -1,7 +1,7 @@
 /**
  * Recognises the tokens of a unit that is registered, but that no coverage statement names yet. An evidence file carries the X.509
- * certificates of such units without proof, so anybody could have added one. Therefore only digests of the certificates' names are kept, and
- * the holder of such a token is only told when to check again, or whom to ask.
+ * certificates of such units without proof, so anybody could have added one. So a certificate serves only to recognise such a token, whose
+ * holder is then told when to check again, or whom to ask.
  */
 
 import { hexOf } from '#base/bytes.js';

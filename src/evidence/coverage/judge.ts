@@ -1,6 +1,6 @@
 /**
- * Answers for tokens from the coverage statements in an evidence file. The answer is never No, because a statement does not say why a time
- * is not covered.
+ * Derives the answer about a token from the coverage statements in an evidence file. The answer is never No, because a statement does not say
+ * why a time is not covered.
  */
 
 import { min } from '#base/time/arithmetic.js';

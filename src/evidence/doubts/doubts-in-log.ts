@@ -1,6 +1,7 @@
 /**
  * Derives the doubts from the records of a log of any state machine version. From version 7 on, the replicated state keeps the doubts, and
- * `recorded` equals that state. Records of earlier versions cause doubts too, but the state lacks those doubts until an order enters them.
+ * `DoubtsInLog.recorded` lists the same doubts. Records of earlier versions cause doubts too, but the state lacks those doubts until people
+ * add them by an order.
  */
 
 import { equalBytes } from '#base/bytes.js';

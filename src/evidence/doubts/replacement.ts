@@ -1,6 +1,6 @@
 /**
- * Decides whether a new evidence file or doubts file may replace the published one, so that publishing never loses a day or a doubt. The
- * files' dates are ignored, because otherwise a file with a false time or from a rolled-back log could win.
+ * Decides whether a new evidence file or doubts file may replace the published one, so that publishing never loses a day's coverage statement
+ * or a doubt. The files' dates are ignored, because otherwise a file with a false time or from a rolled-back log could replace a good file.
  */
 
 import type { VerifiedEvidence } from '../coverage/file.js';

@@ -3,8 +3,8 @@
  * consists of the signed changes (*steps*) since the genesis (./membership-chain.ts). The receiver verifies the steps itself, so one node is
  * enough as a source.
  *
- * A step is *settled* when a published checkpoint attests it, or when it is a recovery, which the keys of a quorum have allowed. The last
- * step may not be settled yet: it then proves only that an administrator ordered it.
+ * A step is *settled* when a published checkpoint shows that it took effect, or when it is a recovery, which a quorum of the members' keys has
+ * signed. The last step may not be settled yet: it then proves only that an administrator ordered it.
  */
 
 import { equalBytes } from '#base/bytes.js';

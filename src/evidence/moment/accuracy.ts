@@ -7,7 +7,8 @@
  *   true time by the audits     [──]
  *   vouched for            [──────────── ± limit ─────────────]
  *
- * Invariant: an answer never shows a moment that its own audits disprove. The answer itself stays, because it vouches only for the limit.
+ * Invariant: an answer never shows a moment that its own audits disprove. A disproved claim widens the moment that is shown. A Yes remains a
+ * Yes, because it vouches only for the limit.
  */
 
 import { taiNs, type TaiInterval } from '#base/time/types.js';

@@ -1,7 +1,7 @@
 /**
  * The format of a bracket: one file with all the evidence about a moment. A bracket holds the unchanged receipts of the audits around the
- * moment, and further records. All are proven under one checkpoint, because the numbers of audits and restrictions can repeat after a
- * recovery. A bracket also holds the certificates of the device's time-stamping units, which records name only by a hash.
+ * moment, and further records. All are proven under one checkpoint, so that records from before and after a recovery, whose sequence numbers
+ * can repeat, are never mixed. A bracket also holds the certificates of the device's time-stamping units, which records name only by a hash.
  *
  * ./index.ts judges the contents of a bracket.
  */

@@ -1,4 +1,4 @@
-/** Derives the facts that every description of an answer about a moment shows, such as the widest limit of the audits and whether two sites measured. */
+/** Derives the facts that every description of an answer about a moment shows, such as the audits' widest limit, and whether two sites audited. */
 
 import { rememberingEach } from '#base/caches/remember.js';
 import { max } from '#base/time/arithmetic.js';

@@ -7,7 +7,7 @@
  *   cluster time       10:00:00 ─────────── 10:00:00    10:05:00
  *   answer        yes ][──────────── not shown ────────][ no
  *
- * Coverage statements state only a Yes, and keep the recorded times.
+ * Coverage statements never state a No, so they use the recorded times unchanged.
  */
 
 import { decode, type CborMap, type CborValue } from '#base/cbor.js';

@@ -1,7 +1,6 @@
 /**
- * The format of a list file: `tokenList` records of one device with their proofs, either the records that hold one token or all records of
- * one hour. The lists have a file of their own, because older verifiers would refuse a bracket with such a record. ./recording.ts judges the
- * lists.
+ * The format of a list file: `tokenList` records of one device with their proofs, either the records that hold one token or all records of one hour. The
+ * lists have a file of their own, because older verifiers would refuse a bracket with a `tokenList` record. ./recording.ts judges the lists.
  */
 
 import { equalBytes } from '#base/bytes.js';

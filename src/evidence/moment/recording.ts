@@ -7,13 +7,14 @@
  *   window of 1      [───────────────]
  *   window of 2                                                    [───────────────────────]
  *
- * A keeps its yes after the theft is reported. B gets none, even if the thief can get B into list 2.
+ * Token A keeps its yes after the theft is reported. Token B gets none, even in list 2, because B's date lies outside that list's window.
  *
  * A recorded token is judged by the device whose list holds it, so the devices that share its key play no part. If that list is *confirmed*
  * (../token-lists.ts), the token carries its own proof of time, and what became of the TSA's clock does not matter either.
  *
- * Invariant: a token of a recording unit gets a yes only with a list that counts, whatever date it claims. Evidence cannot hide that a unit
- * records, because every record that shows the unit as registered says so. Absence cannot be proven, so a missing record is never a no.
+ * Invariant: a token of a recording unit gets a yes only with a list that counts, whatever date it claims. Evidence cannot hide that a unit is
+ * a recording unit, because every record that shows the unit as registered also states its kind. Absence cannot be proven, so a missing record
+ * is never a no.
  */
 
 import { MINUTE, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';

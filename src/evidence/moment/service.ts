@@ -1,7 +1,7 @@
 /**
- * Decides whether the evidence proves that the device was a customer of this TAA at a moment. A TAA says No about every time after a TSA has
- * left that TAA. So one TAA's answer counts against another TAA's answer only for the moments at which the first TAA served the device
- * (../answer/several-taas.ts).
+ * Decides whether the evidence proves that this TAA served the device at a moment. When a TSA moves to a new TAA, the old TAA's evidence gives
+ * No for all later tokens, although they may be good. So a TAA's answer counts against another TAA's answer only for the moments at which the
+ * former served the device (../answer/several-taas.ts).
  *
  *   audits   ───── pass ── pass ──────── pass ── stop ──── pass ── fail ──── fail ── pass ── stop ─────
  *   leases           [───────────] lapse   [─────]           [─────]                   [─────]

@@ -1,9 +1,9 @@
 /**
- * Chooses the evidence files against which a token must be checked. Each check tries the token's signature with the keys in that file, so
- * without this choice the files of 60 TSAs would cause 60 verifications of each token.
+ * Chooses the evidence files against which a token must be checked. Checking a token against a file tries the token's signature with the keys
+ * in that file, so without this choice the files of 60 TSAs would cause 60 verifications of each token.
  *
- * Invariant: a file is left out only if another key has been found to have made the signature, and the token names none of the file's
- * certificates. So a forged token is checked against every file, and stays Altered. Doubts and thefts do not depend on this choice.
+ * Invariant: a file is left out only if a key that is not in the file has been found to have made the signature, and the token names none of
+ * the file's certificates. So a forged token is checked against every file, and stays Altered. Doubts and thefts do not depend on this choice.
  */
 
 import { hexOf, latin1Of } from '#base/bytes.js';

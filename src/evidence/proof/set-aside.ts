@@ -1,7 +1,7 @@
 /**
- * Decides whether an unusable file of evidence is ignored, or makes the check fail. Whoever sends files can damage one, so a damaged file
- * must not hide the answer that the other files give. But if the only doubts file is damaged, the user must be told so, and not "no list of
- * doubts is given". So a file's refusal is reported as the result only if the answer lacks what a file of that kind supplies.
+ * Decides whether an unusable file of evidence is ignored, or makes the check fail. Whoever sends files can damage one, so a damaged file must
+ * not hide the answer that the other files give. But if the only doubts file is damaged, the user must be told so, and not "no list of doubts
+ * is given". So an unusable file makes the check fail only if the answer lacks evidence of that file's kind.
  */
 
 import type { Judged } from '../answer/answer.js';

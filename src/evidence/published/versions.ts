@@ -2,8 +2,8 @@
  * Decides what a verifier keeps when a web server returns a different version of an evidence file than the verifier already holds.
  *
  * Invariant: a server cannot take a doubt back. The doubts are therefore kept apart from the evidence files that brought them, and count for
- * every token of their TAA, whatever the folder's index says later. Keeping the wrong version of an evidence file can then lose a Yes, but
- * never cause one.
+ * every token of their TAA, whatever the folder's index says later. Keeping the wrong version of an evidence file can then lose a rightful
+ * Yes, but never cause a false Yes.
  */
 
 import type { TaiNs } from '#base/time/types.js';

@@ -1,6 +1,6 @@
 /**
- * Every reason that an answer can have: its code, its values and its next step. The comment of a row is its meaning in the reference
- * (docs/reference/reason-codes.md), and a heading of three slashes begins a section there. ../messages/sentences has the words.
+ * Every reason that an answer can have: its code, its values and its next step. docs/reference/reason-codes.md is generated from the rows'
+ * comments, and a `///` comment begins a section there. ../messages/sentences has the sentences for users.
  *
  * A released code keeps its name and its meaning, because programs read it.
  */

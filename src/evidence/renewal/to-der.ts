@@ -1,6 +1,6 @@
 /**
- * Converts BER to DER without a schema. RFC 4998 hashes time-stamps and chains in DER, whichever encoding a service or a file has, so other
- * verifiers compute the same hashes only from this form.
+ * Converts BER to DER without a schema. RFC 4998 hashes time-stamps and chains in DER, whichever encoding a service or a file has, so only
+ * hashes of the DER form agree with those of other verifiers.
  */
 
 import { berElementAt, MAX_BER_DEPTH } from '#base/ber.js';

@@ -1,7 +1,7 @@
 /**
- * Decides which kinds of public key can be identified by a signature that they verify. For a given signature, a forger can compute an RSA
- * key with a chosen exponent, or a curve with chosen parameters, under which that signature verifies. The forger then knows the private
- * key.
+ * Decides whether a valid signature under a public key proves that the key's holder made the signature. That is not so for every kind of key:
+ * for any given signature, a forger can compute an RSA key with an unusual exponent, or a curve with unusual parameters, under which that
+ * signature verifies. The forger also knows the private key.
  */
 
 import { hexOf } from '#base/bytes.js';

@@ -1,9 +1,9 @@
 /**
- * Finds the paths from a certificate to the reader's roots, and validates them at a given time (RFC 5280 §6.1). ./revocation.ts adds
- * what the CAs have revoked.
+ * Finds the X.509 paths from a certificate to the user's roots, and validates them at a given time (RFC 5280 §6.1). ./revocation.ts adds what
+ * the CAs have revoked.
  *
- * Invariant: certificates that a sender adds hide no path. Trust spreads down from the roots, so an invented certificate costs one signature
- * check for each genuine CA of its issuer's name, and never enters the search.
+ * Invariant: a sender cannot hide a valid path by adding certificates. The search works down from the roots, and takes in only certificates
+ * that a genuine CA has signed. A forged certificate costs just one signature check for each genuine CA that it names as its issuer.
  */
 
 import { equalBytes } from '#base/bytes.js';

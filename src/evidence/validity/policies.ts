@@ -1,6 +1,6 @@
 /**
- * Certificate policies along a path (RFC 5280 §6.1). Whoever names the roots accepts any policy, so policies matter only if a CA demands an
- * explicit one. It is then enough to know whether any policy remains, and a set of policies takes the place of the RFC's tree.
+ * Processes the certificate policies along an X.509 path (RFC 5280 §6.1). The user accepts any policy, so policies matter only if a CA demands an
+ * explicit one. It is then enough to know whether any policy is valid for the whole path, so a set takes the place of the RFC's policy tree.
  */
 
 import { context, Tag, type DerReader } from '#base/der.js';

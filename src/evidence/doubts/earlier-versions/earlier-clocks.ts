@@ -3,7 +3,8 @@
  * records of those versions do not always show the size of the error: a record has no upper bound if its period has no end, or if the
  * removal of a unit cut the period short. So the failed audits are read too.
  *
- * Invariant: a doubt that the removal of a unit cut short is extended to the end that version 10 would have given it.
+ * Invariant: if a doubt ended early because its unit was removed from the device (A below), the doubt is extended to the end that version 10
+ * would have given it.
  *
  *   true time     ─ pass ── fail ── removed from A ── registered for B ───── raise to version 10
  *   version 9        [────────────────]

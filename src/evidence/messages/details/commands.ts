@@ -1,4 +1,4 @@
-/** The commands that the details of an answer tell an auditor to run. They name a device by its id, because evidence holds no other name. */
+/** The commands that the details of an answer tell an auditor to run. The commands name a device by its id, because evidence holds no other name. */
 
 interface Question {
   readonly device: string;

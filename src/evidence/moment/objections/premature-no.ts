@@ -7,12 +7,13 @@
  *   old checkpoint     ──────────]                                  not shown
  *   new checkpoint     ───────────────────────────────────────────────]   yes
  *
- * Records from after the moment can prove that nothing followed, because they count the restrictions and the audit certificates. The date
- * of a checkpoint proves nothing, because whoever sends a file can remove a release from it. So without such records, only a program that
- * has just searched the log itself says No.
+ * Records from after the moment can prove that nothing followed, because they count the restrictions and the audit certificates. The date of a
+ * checkpoint proves nothing, because whoever sends a file can remove a release from it. So without records from after the moment, a No is
+ * given only by a program that has just searched the log itself.
  *
  * A No about a token also needs to know every device that may have made the token. For example, a failed host is replaced, and the new host
- * takes over its unit. A bracket of the old host from before the replacement proves that this host was forbidden, but not that it kept the key.
+ * takes over its unit. A bracket of the old host from before the replacement proves that this host was forbidden, but not that it still had
+ * the key when the token was made.
  */
 
 import { equalBytes } from '#base/bytes.js';

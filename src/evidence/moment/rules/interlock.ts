@@ -1,6 +1,6 @@
 /**
  * The rules that decide whether a device's interlock was closed during a period, so that the device made no token then. A stop or a failed
- * audit alone does not show that, because the device may not have heard of it. ./index.ts has the order of the rules.
+ * audit alone does not show that, because the device may not have learnt of the stop or the failure. ./index.ts has the order of the rules.
  */
 
 import type { TaiInterval } from '#base/time/types.js';
