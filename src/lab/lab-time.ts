@@ -1,7 +1,7 @@
 /**
- * The laboratory's true time, which the laboratory's reference serves and the TSAs' clocks follow. This time equals the host's time until a
- * leap second is requested. A leap second can only end a month, so the laboratory then skips forward and stays ahead. The offset and the
- * leap-second list are stored in the laboratory's directory, because a node never serves a time earlier than one it has served.
+ * The laboratory's true time, which the laboratory's reference serves and the TSAs' clocks follow. This time equals the host's time until the
+ * laboratory skips forward, for example to a leap second, which can only end a month. A node never serves a time earlier than one it has
+ * served, so the skip must survive a restart: the offset and the leap-second list are stored in the laboratory's directory.
  */
 
 import { existsSync, readFileSync } from 'node:fs';

@@ -2,8 +2,8 @@
  * An unprivileged TCP proxy that stands for the network between two programs. It can delay, throttle or cut their traffic, and preserves
  * byte order. There is no loss, slow start or congestion window.
  *
- * Real networks end an outage in three ways, and a client must survive each: `heal` resets the old connections, `resume` delivers what was
- * held, and `forget` leaves the old connections silent for ever.
+ * Real networks end an outage in three ways, and a client must survive each: `heal` resets the old connections, `resume` delivers the bytes
+ * that were held back, and `forget` leaves the old connections silent for ever.
  */
 
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** Stops the laboratory and restarts it at a later date, when today's coverage statements are due. The nodes then derive them by their own schedule. */
+/** Stops the laboratory and restarts it at a later date, when today's coverage statements are due. The nodes then derive the statements unprompted. */
 
 import { recordsOfType } from '#operations/auditor/coverage/records.js';
 import type { Narration } from '#console/view/lab/api.js';

@@ -1,6 +1,6 @@
 /**
  * The leap-second drill. A cluster in service cannot be given a leap second, so this program takes a laboratory through a leap second, on
- * loopback and in a temporary directory. The operator's cluster gets only the register entry.
+ * loopback and in a temporary directory. The operator's cluster only records the drill in its register.
  */
 
 import { DirectoryAuditor } from '#operations/auditor/offline/auditor.js';

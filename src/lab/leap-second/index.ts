@@ -1,7 +1,7 @@
 /**
- * Takes a running laboratory through a leap second, with the same steps as a real TAA: a new leap-seconds.list is approved and installed,
- * and the reference announces the second and inserts it. No node is told anything else. Only the days until the end of the month are
- * skipped.
+ * Takes a running laboratory through a leap second, with the same steps as a real TAA: a new leap-seconds.list is approved and installed, and
+ * the reference announces the second and inserts it. The nodes get no other instruction. The one difference from reality is that the
+ * laboratory skips to the end of the month.
  */
 
 import type { LeapEntry, LeapTable } from '#base/time/leap-table.js';
