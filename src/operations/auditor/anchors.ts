@@ -1,6 +1,6 @@
 /**
  * Finds the earliest outside time-stamp that covers a record. A time-stamp counts only if the given roots certify its signer, and if it covers
- * a prefix of the log that is being checked. A source that hides anchors can therefore only make a record look younger.
+ * a prefix of the log that is being checked. So a node that hides anchors can make a record look younger, but never older.
  */
 
 import { fieldsOf, commonOf } from '#state-machine/records/index.js';

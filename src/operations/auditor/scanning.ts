@@ -1,9 +1,10 @@
 /**
- * Searches a log that has no history index, by reading its leaves. A stored log never has an index, and a cluster has none for hours after a
- * restore. Only this file chooses between the index and a scan.
+ * Searches a log that has no history index, by reading its leaves. A log that is read from files, such as a backup, never has that index, and
+ * a cluster has none for hours after a restore. Only this file chooses between the index and a scan.
  *
- * The caller says how much of a cluster's log may be read. A search that reaches this limit throws the nodes' refusal, which says how much of
- * their index is built. The search never returns what it has found so far, because "nothing found" would become a wrong verdict.
+ * The caller says how much of a cluster's log may be read. A search that reaches this limit throws the error with which the nodes refused the
+ * indexed search, which says how much of their index is built. The search never returns what it has found so far, because "nothing found"
+ * would become a wrong verdict.
  */
 
 import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';

@@ -2,8 +2,8 @@
  * The connection of `taactl`, the console and the laboratory to a cluster. A call goes to one node after the other until one answers
  * (./failover.ts), and any node forwards a command to the leader. A subscriber's users make the same calls to a separate service.
  *
- * This file adds the promise that reads are current. A read of replicated state comes from a node that has proved to be current, or else
- * `possiblyOld` is set. A local connection asks for no proof, so the promise does not cover it.
+ * This file also ensures that reads are current. A read of replicated state comes from a node that has proved to be current, or else
+ * `possiblyOld` is set. The exception is a *local* connection, for emergencies and diagnosis, which asks for no such proof.
  */
 
 import type { TlsMaterial } from '#platform/pki/tls.js';

@@ -1,4 +1,4 @@
-/** Finds out whether a subscriber is without service through the TAA's fault. Nodes reveal neither the leader nor their faults to subscribers. */
+/** Infers whether a subscriber is without service through the TAA's fault, since nodes reveal neither the leader nor their faults to subscribers. */
 
 import type { Connection } from './connection.js';
 import { hasLapsed } from './device-troubles.js';

@@ -1,4 +1,4 @@
-/** Fetches the CRLs of `taactl check --fetch-crls`. The cache saves downloads, and stands in for a failed server while its CRL is current. */
+/** Fetches the CRLs of `taactl check --fetch-crls`. The cache saves downloads, and stands in for a failed server until the cached CRL expires. */
 
 import type { TaiNs } from '#base/time/types.js';
 import { readValidationFile } from '#evidence/validity/containers.js';

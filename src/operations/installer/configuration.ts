@@ -1,4 +1,4 @@
-/** A node's configuration as plain values, for moving it between machines. `readConfig` cannot serve there, because it opens the named files. */
+/** Reads a node's configuration as plain values, to move it between machines. `readConfig` would also open the files that the configuration names. */
 
 import { isAbsolute, normalize } from 'node:path';
 import { rootSection } from '#platform/program/config-section.js';

@@ -1,4 +1,4 @@
-/** Prepares the host of a node: configures chronyd so that the node can bound its slew rate, and TCP for the links between the sites. */
+/** Prepares the host of a node: limits how fast chronyd may slew the host's clock, and tunes TCP for the links between the sites. */
 
 import { existsSync } from 'node:fs';
 import { bytesOf } from '#base/bytes.js';

@@ -1,6 +1,7 @@
 /**
- * Distinguishes the files that this program wrote from those that an operator has edited, so that corrected settings can replace only the former. A file's
- * checksum enters the list before the file is written. After a crash, both its old and its new contents are therefore on the list.
+ * Distinguishes the files that this program wrote from those that an operator has edited, so that corrected settings can replace only the
+ * former. The program keeps a list of the checksums of its files, and adds a checksum before it writes the file. After a crash, the file is
+ * therefore recognised with its old or its new contents.
  */
 
 import { existsSync, readFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Sets up the off-site backup. Every run of that backup prunes its repository, and the repository from which a cluster was restored is evidence. A
- * repository's address can be spelt in many ways, so addresses are not compared: a node starts its backups only in a repository without restic snapshots.
+ * Sets up the off-site backup. Every backup run prunes its restic repository, so a node must not back up into the repository from which a
+ * cluster was restored, which is evidence. Comparing addresses would not detect that, because an address can be spelt in many ways. Instead, a
+ * node starts its backups only in a repository without snapshots.
  */
 
 import { randomBytes } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * Makes the signed genesis of a production cluster from the members' public files, the administrators' certificates and a policy
- * file. Before it is handed out, it is checked as every node will check it.
+ * Makes the signed genesis of a production cluster from the members' public files, the administrators' certificates and a policy file. Before
+ * the genesis is handed out, it gets the same checks as on a node.
  */
 
 import { X509Certificate } from 'node:crypto';

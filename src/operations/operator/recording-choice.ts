@@ -1,6 +1,7 @@
 /**
- * Decides whether newly added units become recording units. The choice is permanent, so a TSA's first unit has no default. For later units,
- * the default never ends a TSA's recording, and never makes a recording unit if the TSA could then not issue.
+ * Decides whether newly added units become recording units. The choice is permanent, so the operator must state it for a TSA's first unit. For
+ * later units there is a default, which never gives a TSA that records its tokens a unit that does not, and never gives a recording unit to a
+ * TSA that is unable to record.
  */
 
 import { hexOf } from '#base/bytes.js';

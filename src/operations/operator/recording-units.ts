@@ -1,4 +1,4 @@
-/** Warnings for the signer of an order about recording units, and a check of such orders that the cluster itself cannot make. */
+/** Warns the signer of an order about recording units. Also refuses to turn a formerly used key into such a unit, where the cluster cannot know the key. */
 
 import { recordAs } from '#state-machine/records/index.js';
 import { equalBytes } from '#base/bytes.js';

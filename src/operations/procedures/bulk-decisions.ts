@@ -1,6 +1,6 @@
 /**
- * Decides all proposed doubts about the clock of one device, with one ordinary order for each. A plan follows from the cluster's state alone,
- * so a run that was interrupted, or whose orders wait for approval, continues when it is repeated.
+ * Confirms or withdraws all proposed doubts about the clock of one device, with one ordinary order for each. The list of orders follows from
+ * the cluster's state alone, so a run that was interrupted, or whose orders wait for approval, continues when it is repeated.
  */
 
 import { sha256 } from '#base/crypto.js';

@@ -1,6 +1,6 @@
 /**
- * Finds the wrong times that a device's clock may have written into tokens, from the faults that the device reported before state machine
- * version 10. Earlier versions put only the reported period of a `tokenFault` in doubt, and nothing for withheld tokens.
+ * Finds the wrong times that a device's clock may have written into tokens, from the faults that the device reported before state machine version 10.
+ * Those versions put only the period of a `tokenFault` report in doubt, and made no doubt when the device reported that it had withheld wrong tokens.
  */
 
 import type { CborMap } from '#base/cbor.js';

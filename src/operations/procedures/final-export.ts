@@ -1,6 +1,6 @@
 /**
- * Writes the final evidence of a closed cluster: for each subscriber, a folder that its TSA publishes as it is. The private gap proofs go into a
- * second folder beside that one, so that publishing the first reveals nothing of them.
+ * Writes the final evidence of a closed cluster: for each subscriber, a folder that the subscriber can publish unchanged. The gap proofs are
+ * private, so they go into a second folder, which is not published.
  */
 
 import { mkdir } from 'node:fs/promises';

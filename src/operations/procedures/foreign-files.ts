@@ -1,7 +1,7 @@
 /**
  * Decides which files in a folder the publication of evidence may replace or remove, and which belong to somebody else. The folder may belong
- * to a company's web site, whose own `news.html` must survive a TSA that is named "news". It may also hold the files of a former TAA, which
- * cannot write them again.
+ * to a company's web site, whose own `news.html` must survive a TSA that is named "news". The folder may also hold the files of a TSA's former
+ * TAA, and those could never be written again.
  *
  * A damaged file of our own must be replaced. So a file counts as another TAA's only if it is intact.
  */

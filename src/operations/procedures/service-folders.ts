@@ -1,8 +1,8 @@
 /**
  * Adds a folder for each outside time-stamping service to a closed cluster's final evidence. An hourly list file holds one checkpoint, and so
  * only the anchors of the services that stamped that checkpoint. A holder who trusts another service could ask a running cluster for a proof
- * file, but not a closed cluster. So if any hour lacks a service, the final evidence gets a complete copy for each service, in which every
- * hour is under an anchor of that service if there is one:
+ * file, but not a closed cluster. So if any hour lacks the anchor of some service, the final evidence gets a complete copy for each service,
+ * in which every hour is under an anchor of that service if there is one:
  *
  *   s-0001/tsa-1.evidence, s-0001/d-….tokens, …
  *   s-0001/anchored-by/tsa.example-5f3a9c01/tsa-1.evidence, …/d-….tokens, …

@@ -1,4 +1,4 @@
-/** Judges and renews the evidence record of one export of an archive, or of a single file with its token. */
+/** Verifies and renews one evidence record, which protects either one export of an archive, or a single file with that file's time-stamp token. */
 
 import { randomBytes } from 'node:crypto';
 import { equalBytes, hexOf } from '#base/bytes.js';

@@ -1,4 +1,4 @@
-/** Makes or renews the evidence records of an archive: one for the current export, and those that earlier exports have. */
+/** Makes or renews the evidence records of an archive: one for the current export of the log, and the existing ones of earlier exports. */
 
 import { ArchiveWriter } from '#node/store/archive/writer.js';
 import { encodeEvidenceRecord } from '#evidence/renewal/evidence-record.js';

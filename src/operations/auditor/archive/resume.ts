@@ -1,7 +1,8 @@
 /**
- * Lets an export of an archive continue where the previous export ended. That export saved the right edge of its Merkle tree and its survey
- * (./survey.ts) in the file `checked`. Both are used only if the new checkpoint contains that tree, and if the old files that are due for a
- * check are intact. One damaged file suggests a failing medium, so the export then begins at the first record, which repairs every file.
+ * Lets an export of an archive continue where the previous export ended. That export saved its progress in the file `checked`: the right edge
+ * of the Merkle tree, and the data of ./survey.ts. The progress is used only if the new checkpoint extends that tree, and if the old files
+ * that are read again (each once in 30 days) are intact. One damaged file suggests a failing medium, so the export then begins at the first
+ * record, which repairs every file.
  */
 
 import { TileReader } from '#audit/tile-reader.js';

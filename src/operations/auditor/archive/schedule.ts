@@ -1,6 +1,7 @@
 /**
  * Decides which evidence records of an archive the daily timer must create or renew. Renewing all of them at every run would cost a growing
- * number of time-stamps, and reading the whole archive can take hours. So the decision reads only the evidence records.
+ * number of time-stamps, and reading the whole archive can take hours. So only those that are due are renewed, and the decision reads nothing
+ * but the evidence records.
  */
 
 import { exportPath } from '#node/store/archive/layout.js';

@@ -1,6 +1,6 @@
 /**
- * Checks the closing of a cluster. The order must come 30 days after the service ended for everybody, with no doubt left open. A `doubtRoot`
- * record must state the closing if and only if it follows the order, and no record after the order may give a token a better answer.
+ * Checks the closing of a cluster. The order must come 30 days after the service ended for everybody, with no doubt left open. Every `doubtRoot` record
+ * (the hash of all doubts) after the order must state the closing, and none before may. No record after the order may improve the answer about a token.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,6 +1,6 @@
 /**
- * Checks the doubts of a log. Each `doubtRoot` record must hold the root of exactly the doubts and devices that follow from the records before
- * it. The doubts that people entered, and their statements about keys, must agree with the causes that the log records.
+ * Checks the doubts of a log. Each `doubtRoot` record must hold the Merkle root of exactly the doubts and devices that follow from the records
+ * before it. The doubts that people added by order, and what people stated about keys, must agree with the events that the log records.
  */
 
 import type { LeafIndex } from '#audit/types.js';

@@ -1,6 +1,6 @@
 /**
- * Checks the service interruptions in the log. An interruption stops and releases devices without a signed order for each. A stop is valid
- * only while an ordered interruption is in force, and a release only when it ends.
+ * Checks the service interruptions in the log. One order for an interruption stops and later releases many devices, whose own records are
+ * therefore unsigned. Such a stop is valid only while the interruption is in force, and such a release only when the interruption ends.
  */
 
 import type { LeafIndex } from '#audit/types.js';

@@ -1,7 +1,7 @@
 /**
- * Tracks the members and people of a cluster through its log, from the genesis on, and so determines whose signatures a checkpoint of any
- * size needs. Every change needs an order signed by a person who was authorised at the time, every attestation needs enough signatures, and
- * a recovery needs the keys of enough members.
+ * Tracks the members and people of a cluster through its log, from the genesis on, and so determines whose signatures a checkpoint of any size
+ * needs. Every change needs an order signed by a person who was authorised at the time, a record that confirms a change of members
+ * (`membershipAttested`) needs enough signatures, and a recovery needs the keys of enough members.
  */
 
 import type { LeafIndex } from '#audit/types.js';

@@ -1,7 +1,7 @@
 /**
  * The expensive part of checking a record, which needs no earlier record and can therefore run ahead on any thread: signatures, tokens and
- * certificates. Only successes are reported. For anything else `RecordChecks` repeats the work itself, so its results never depend on what
- * was done here. Results are small, because the main thread has to deserialise each of them.
+ * certificates. Only successes are reported. After a failure, `RecordChecks` (./record-checks.ts) repeats the work on the main thread, so its
+ * results never depend on what was done here. Results are small, because the main thread has to deserialise each of them.
  */
 
 import { commonOf } from '#state-machine/records/index.js';

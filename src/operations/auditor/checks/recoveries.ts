@@ -1,7 +1,7 @@
 /**
- * Checks the rules for recoveries, which apply from state machine version 7 on: a recovery holds every device, a hold ends only by an order
- * that names the device, and audit numbers jump no further than the time of the recovery allows. The signatures of a recovery are checked
- * in ./members.ts, those of a release in ./orders.ts.
+ * Checks the rules for recoveries, which apply from state machine version 7 on: a recovery puts every device on hold, a hold ends only by an
+ * order that names the device, and the audit numbers, which jump ahead so that no lost number is reused, stay within a bound that follows from
+ * the time of the recovery. The signatures of a recovery are checked in ./members.ts, those of a release in ./orders.ts.
  */
 
 import type { LeafIndex } from '#audit/types.js';

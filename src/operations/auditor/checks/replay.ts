@@ -2,8 +2,8 @@
  * Replays the consensus log through the state machine and compares the result with the ledger. The replay must reproduce every stored leaf,
  * the state in the ledger snapshot byte for byte, and every tree that this node cosigned or that was published.
  *
- * It starts from the genesis or, if the log was trimmed, from the snapshot that the node keeps for its peers. That snapshot is trusted
- * because the replay must reproduce the record of its digest at a published position.
+ * It starts from the genesis or, if the log was trimmed, from the snapshot that the node keeps for its peers. That snapshot need not be
+ * trusted: the log has a record of its digest under a published checkpoint, and the replay must reproduce that record.
  *
  * The stored commit index is only a lower bound, because it is written lazily. Raft entries beyond it are replayed only as far as a stored,
  * cosigned or published tree shows that they were committed.

@@ -1,6 +1,6 @@
 /**
- * Checks the windows of token lists, and the recording units that records name (src/evidence/token-lists.ts). Which keys a changed list of
- * units holds is not checked, because such lists are detached bodies that may have been erased.
+ * Checks the windows of token lists, and the recording units that records name (src/evidence/token-lists.ts). The keys in a device's list of
+ * units are not checked, because that list is a detached body and may have been erased.
  */
 
 import { commonOf } from '#state-machine/records/index.js';

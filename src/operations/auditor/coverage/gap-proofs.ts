@@ -1,6 +1,7 @@
 /**
- * Makes *gap proofs*: ordinary proof files for the recorded tokens in the gaps of the public evidence (./gaps.ts). The TAA has never seen these
- * tokens, but a proof file names a token by its hash, and the lists hold the hashes. Each token gets the brackets of its whole list.
+ * Makes *gap proofs*: ordinary proof files for the recorded tokens in the gaps of the public evidence (./gaps.ts). The TAA has never seen
+ * these tokens, but needs only their hashes, which the token lists hold. A token's exact time is unknown, so each token gets the brackets for
+ * the whole period of its list.
  *
  * Brackets show offsets and the reasons for stops, which a TSA has not agreed to publish. Gap proofs are therefore for that TSA alone.
  */

@@ -1,6 +1,7 @@
 /**
- * Finds the token lists whose tokens may get a weaker answer from public evidence than from the cluster. A coverage statement names neither the reason for
- * a gap nor the node that audited. So a statement gives no Yes near a gap, and a doubt about one node removes the Yes whichever node audited.
+ * Finds the token lists whose tokens may get a weaker answer from public evidence than from the cluster. A coverage statement lists the
+ * periods that get a Yes, but neither the reason for a *gap* between them nor the node that audited. So a statement gives no Yes in or near a
+ * gap, and a doubt about any node removes the Yes for its period, even if another node audited.
  *
  *   periods       [───────────────]      [──────────────────────────────]
  *   a node in doubt                                    [────]

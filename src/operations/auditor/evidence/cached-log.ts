@@ -1,4 +1,4 @@
-/** A caching view of a cluster's log that keeps the log's size from the first read. Data that many tokens need is fetched only once. */
+/** A view of a cluster's log that caches reads, so that data which many tokens need is fetched once. The log's size stays fixed after the first read. */
 
 import { LruCache } from '#audit/lru-cache.js';
 import { hexOf } from '#base/bytes.js';

@@ -1,6 +1,7 @@
 /**
- * Caches the searches in one device's records, so that tokens between the same two records share the reads. The search for each token still runs in full,
- * but reads that repeat those for an earlier token are answered from memory. So each token gets the evidence that it would get alone.
+ * Caches the searches in one device's records, so that tokens whose times lie between the same two records share the reads. The search for
+ * each token still runs in full, but reads that repeat those for an earlier token are answered from memory. So each token gets the same
+ * evidence as without the cache.
  */
 
 import { commonOf } from '#state-machine/records/index.js';

@@ -1,7 +1,7 @@
 /**
  * Finds restrictions of a device, such as stops, that were recorded after the audits around a moment but may have been in effect at that
  * moment: a node that cannot record a stop still carries it out at once, and a failed audit by token may be recorded after a later audit. Each
- * measurement counts the restrictions before it, so a binary search reads little of a long log.
+ * measurement record states how many restrictions preceded it, so a binary search reads little of a long log.
  */
 
 import { rememberingEach } from '#base/caches/remember.js';

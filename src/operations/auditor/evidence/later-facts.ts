@@ -1,6 +1,6 @@
 /**
- * Reads what the log says about a certificate after its measurement: how it was confirmed, and what became known later about its timescale (common view,
- * Circular T) and about doubts. These facts are shown beside what the certificate states, and change neither a record nor a certificate.
+ * Reads what the log says about a certificate after its measurement: how the auditing node's time was confirmed, later corrections of that time (GNSS
+ * common view, BIPM's Circular T), and doubts. These facts are shown beside what the certificate states, and change neither a record nor a certificate.
  */
 
 import { clockFactsOf, correctionTypes, type CorrectionFact } from '../clock-charts/history.js';

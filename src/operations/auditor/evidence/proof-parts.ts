@@ -1,4 +1,4 @@
-/** Collects from a log the parts of a token's proof file. Anchors are looked up only here, because a check without a proof file needs none. */
+/** Collects from a log the parts of a token's proof file. Only here are anchors looked up, since a check that saves no proof needs none. */
 
 import {
   decodeTokenListsFile,

@@ -1,6 +1,6 @@
 /**
- * Fetches the evidence about a moment from a running cluster or from a copy of its log, for `taactl check`, `taactl cert get` and the
- * console. A source serves one device. If devices share the token's key, `evidenceOfMoment` asks the source of each.
+ * Fetches the evidence about a moment from a running cluster or from a copy of its log, for `taactl check`, `taactl cert get` and the console.
+ * One *source* object fetches the evidence of one device. If devices share the token's key, `evidenceOfMoment` asks the source of each device.
  */
 
 import { orNull } from '#base/cbor-reader.js';

@@ -1,4 +1,4 @@
-/** Verifies the documents and key copies in a backup. A backup must hold every document, because it has no peer to fetch one from. */
+/** Verifies the register's documents and the key copies in a backup. Unlike a node, a backup has no peer to fetch a document from, so it must hold all. */
 
 import { StateMachineError } from '#state-machine/errors.js';
 import { restoreStateMachine } from '#state-machine/state-machine.js';

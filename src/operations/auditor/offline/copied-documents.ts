@@ -1,4 +1,4 @@
-/** Reads the documents in a copied data directory (src/node/store/documents.ts). Unlike a node, this never removes a damaged one. */
+/** Reads the register's documents in a copied data directory (src/node/store/documents.ts). Unlike a node, this code never removes a damaged document. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

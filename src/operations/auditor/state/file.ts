@@ -1,6 +1,6 @@
 /**
- * The file of `audit verify --state`: the line `taa-verify-state 1`, a CBOR map, and the SHA-256 of both, which detects accidental damage.
- * Whoever can write the file can make the verifier skip anything, so the auditor keeps it like the genesis.
+ * The file in which `audit verify --state` saves its progress: the line `taa-verify-state 1`, a CBOR map, and the SHA-256 of both, which
+ * detects accidental damage. Whoever can write the file can make the verifier skip anything, so the auditor protects it like the genesis.
  *
  * Every version of the program can read the map and its checkpoint. Only the version that wrote the file uses the rest.
  */

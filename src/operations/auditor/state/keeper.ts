@@ -2,8 +2,8 @@
  * Decides whether a verification may continue from the progress that `audit verify --state` saved (a *state*), and saves new states. Invariants:
  *
  * - A state covers only leaves that passed every check and that a verified checkpoint contains.
- * - A run continues only if consistency proofs show that the log contains the state, and that the state contains every earlier tree head
- *   that would have been compared on the way. Otherwise the whole log is read, which gives the findings of a run without a state.
+ * - A run continues only if consistency proofs show that the log contains the state, and that the state contains every known smaller tree
+ *   head, which a full run would compare with the log. Otherwise the whole log is read, as if no state had been saved.
  * - A state whose checkpoint the log does not contain is never replaced, because that state proves a rollback or a fork.
  */
 

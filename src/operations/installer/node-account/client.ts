@@ -1,7 +1,7 @@
 /**
- * Runs the tasks of ./tasks.ts in a child process under the node's account. Root never opens the node's files itself: whoever has taken
- * over the node could leave a link there, or a key file that names a library to load. The operator's files, which that account cannot
- * read, travel as arguments, and so the passphrase of the safe (the node's offline recovery copy) touches no disk.
+ * Runs the tasks of ./tasks.ts in a child process under the node's account. Root never opens the node's files itself: whoever has taken over
+ * the node could leave a link there, or a key file that names a library to load. That account cannot read the operator's files, so their
+ * contents are sent to the child in messages. No copy of a secret, such as the safe's passphrase, is written to disk.
  */
 
 import { fork } from 'node:child_process';

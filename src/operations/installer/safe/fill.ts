@@ -1,6 +1,7 @@
 /**
- * Writes a node's offline recovery copy, the *safe* (./format.ts), to a removable medium. Each file is replaced atomically and keeps the folder's
- * passphrase, so an interruption leaves an earlier safe usable. The node records the copy only after it was read back, because that record is permanent.
+ * Writes a node's offline recovery copy, the *safe* (./format.ts), to a removable medium. Each file is replaced atomically and under the same
+ * passphrase as before, so an interruption leaves an earlier safe usable. The safe is read back before the node records that it was made,
+ * because that record is permanent.
  */
 
 import { accessSync, constants, existsSync, readdirSync, realpathSync, statfsSync, statSync } from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * Installs the credentials for a lost node's off-site repositories. The guides restore restic's `latest` snapshot through the single file `paths.restore`,
- * so that file must open the repository that holds the backup. The newest repository may not: the survivor of a recovery adds its new repository to the
- * safe (./format.ts), but leaves that repository empty until another site has fetched the history from the old repository.
+ * Installs the credentials for a lost node's off-site repositories. A safe (./format.ts) may name several repositories, but the guides restore
+ * restic's `latest` snapshot with one credentials file, `paths.restore`. So that file must open the repository that holds the backup. This is
+ * not always the newest repository: the survivor of a recovery adds a new repository to its safe, but leaves it empty until another site has
+ * fetched the history from the old repository.
  */
 
 import { join } from 'node:path';

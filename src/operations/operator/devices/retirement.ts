@@ -1,6 +1,6 @@
 /**
- * Plans the end of one TSA's service. It never stops the device, which would open an incident, and never revokes a key, which would put
- * earlier tokens in doubt. Orders that are in force or wait for approval are not given again, so an interrupted run can be repeated.
+ * Plans the end of one TSA's service. The plan has no stop order, because a stop would open an incident, and revokes no key, because that
+ * would put earlier tokens in doubt. Orders that are in force or wait for approval are not given again, so an interrupted run can be repeated.
  */
 
 import { equalBytes } from '#base/bytes.js';

@@ -1,6 +1,6 @@
 /**
- * Puts the names of TSAs into the messages of `taactl doctor`. Nodes speak of a TSA by its identity or its id, but people know its name, and
- * paste that name into a command. This changes only how a message reads, and never the diagnosis.
+ * Puts the names of TSAs into the messages of `taactl doctor`. Nodes speak of a TSA by its TLS identity or its device id, but people know its
+ * name, and paste that name into a command. This changes only how a message reads, and never the diagnosis.
  */
 
 import type { Language } from '#base/language.js';

@@ -1,6 +1,7 @@
 /**
- * Answers the first question of `taactl doctor`: are the TSAs served, and could each site take them over? The nodes report a loss of service
- * only after half a minute, so this file applies the same rule to the devices' leases, and reports the loss as soon as no TSA may issue.
+ * Answers the first question of `taactl doctor`: are the TSAs served, and could each site audit them if another site failed? The nodes wait
+ * half a minute before they report a loss of service. So this file applies their rule (src/reporting/diagnosis/service-loss.ts) itself, and
+ * reports the loss as soon as no TSA may issue.
  */
 
 import { isLeader } from '../../cluster-client/answers.js';

@@ -1,6 +1,6 @@
 /**
- * The certificate authority's step when nodes and people join: a certificate and an enrolment file for each request, and for a new cluster its
- * genesis. No administrator's key is on this machine, so the genesis is written unsigned (./install-enrolment.ts signs it).
+ * The certificate authority's step when nodes and people join: writes a certificate and an enrolment file for each request, and the genesis of
+ * a new cluster. The authority's machine has no administrator's key, so the genesis is unsigned until ./install-enrolment.ts signs it.
  */
 
 import { join } from 'node:path';

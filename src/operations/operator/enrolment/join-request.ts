@@ -1,6 +1,6 @@
 /**
  * The request with which a node or a person joins (docs/internals/node-formats.md, "Requests of nodes and people"). It is a certificate
- * request for the TLS key, like a TSA's, with one more signed attribute. One fingerprint therefore vouches for everything in it.
+ * request for the TLS key, like a TSA's, with a signed attribute that holds all further data. So one fingerprint covers the whole request.
  */
 
 import { bytesOf, concat, hexOf } from '#base/bytes.js';

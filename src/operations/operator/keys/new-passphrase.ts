@@ -1,4 +1,4 @@
-/** Refuses a weak passphrase for the first key of a node or a person. A key may last thirty years, and the key's copies keep that passphrase. */
+/** Refuses a weak passphrase when a node or a person makes their first key. A key may last thirty years, and its copies keep the same passphrase. */
 
 import { newPassphraseFault } from '#platform/pki/passphrase.js';
 import { usageError } from '../../cluster-client/errors.js';

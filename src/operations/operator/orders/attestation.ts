@@ -1,6 +1,6 @@
 /**
- * Explains what the next membership change waits for. A published checkpoint must first cover the previous change. Until then the newest
- * checkpoint names the former members, and after a recovery those members must never run again.
+ * Tells an operator why the next change of members must wait: a published checkpoint must first cover (*attest*) the previous change. Until
+ * then the newest checkpoint still names the former members, which is unsafe after a recovery, because those members must never run again.
  */
 
 import { bestView, isLeader, type StatusAnswer } from '../../cluster-client/answers.js';

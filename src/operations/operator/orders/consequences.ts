@@ -1,4 +1,4 @@
-/** Warnings about the effects of an order that restricts a TSA or concerns a key. The texts are fixed, so an urgent order waits for no extra call. */
+/** Warnings about the effects of an order that restricts a TSA or concerns a key. The texts need no call to a node, so they delay no urgent order. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';

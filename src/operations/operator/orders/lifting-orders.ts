@@ -2,8 +2,8 @@
  * Warns a person who repeats a restriction, such as a stop, that an order to lift the restriction awaits approval, and says how to reject that order.
  *
  * For example, tsa-1 is stopped, and its release waits for a second signature. A security officer finds a new cause, and stops tsa-1 again.
- * The cluster refuses the second stop, because tsa-1 is stopped already, and a refused order ends no waiting order. Unless somebody rejects
- * the release, its approver will release tsa-1 without having heard of the new cause.
+ * The cluster refuses the second stop, because tsa-1 is stopped already, and a refused stop does not cancel the waiting release. Unless
+ * somebody rejects the release, its approver will release tsa-1 without having heard of the new cause.
  */
 
 import { RpcError } from '#platform/wire/rpc-error.js';

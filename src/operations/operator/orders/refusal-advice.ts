@@ -1,6 +1,6 @@
 /**
- * Gives the person whose order was refused better advice than the refusal has. The state machine's own sentences are sealed with its
- * version, so they cannot mention a command that came later, such as `taactl client retire`.
+ * Adds advice to the error for a refused order. The state machine's own error texts cannot change once their version is released, so they
+ * cannot mention a command that came later, such as `taactl client retire`.
  */
 
 import type { RpcError } from '#platform/wire/rpc-error.js';

@@ -1,4 +1,4 @@
-/** Checks orders against distrusted root certificates. The state machine cannot, because it knows the TLS keys but not their certificates. */
+/** Checks that an order leaves nobody with a TLS certificate under a distrusted root. The state machine cannot check that: it knows only the keys. */
 
 import { equalBytes } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';

@@ -1,4 +1,4 @@
-/** Finds an order that waits for signatures already, so that a repeated command does not ask the approvers twice. */
+/** Finds an identical order that already waits for signatures, so that a repeated command does not ask the approvers twice. */
 
 import { equalBytes } from '#base/bytes.js';
 import type { Connection } from '../../cluster-client/connection.js';

@@ -1,4 +1,4 @@
-/** Finds the human-readable names for the target of an order. The order itself has only a device's opaque id. */
+/** Finds a readable name for the device, site or subscriber that an order is about (its *target*). An order names a device only by an opaque id. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import type { Connection } from '../../cluster-client/connection.js';

@@ -1,6 +1,6 @@
 /**
- * Recognises the rows of an imported list for which an earlier import has already opened or proposed a register entry. Documents are salted
- * with the key of the person who files them, so only an import with the same key is recognised.
+ * Recognises the rows of an imported list for which an earlier import has already opened or proposed a register entry. Rows are compared by
+ * hashes, whose salts derive from the importing person's key. So only an earlier import with the same key is recognised.
  */
 
 import { hexOf } from '#base/bytes.js';

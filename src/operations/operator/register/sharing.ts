@@ -1,5 +1,5 @@
 /**
- * Finds the register entries whose documents an order would newly show to all subscribers. One forgotten flag is enough for that, and a
+ * Finds the register entries whose documents an order would newly show to all subscribers. One forgotten flag can cause such sharing, and a
  * document that has been fetched cannot be taken back. So both the person who gives the order and its approvers are told.
  */
 

@@ -1,4 +1,4 @@
-/** The files carried to the offline root CA and back for a renewal. They hold only certificates, so the CA need not trust who made the files. */
+/** Reads the files that go to the offline root CA and back for a renewal. They hold only signed certificates, so the CA need not trust their sender. */
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';

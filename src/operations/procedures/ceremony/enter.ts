@@ -1,6 +1,6 @@
 /**
- * Puts the signed minutes of a key ceremony on record: one order copies them into the log, and two more file them in the register as a
- * ceremony that was held. Each step is skipped if it is done already, so the procedure can be repeated after a crash or an approval.
+ * Puts the signed minutes of a key ceremony on record: one order copies them into the log, and two more orders file them in the register and
+ * mark the ceremony as held. Each step is skipped if it is done already, so the procedure can be repeated after a crash or an approval.
  */
 
 import { randomBytes } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * The stop drill. A device is stopped without notice, signs that it has stopped, is released, and passes an audit again: first with a stop
- * order, then with an emergency stop of its service.
+ * The stop drill. A device is stopped without notice, signs that it has stopped, is released, and passes an audit again. The drill does this
+ * twice: first by a stop order, then by an immediate suspension of the device's service (an *emergency stop*).
  */
 
 import type { Order } from '#state-machine/orders/index.js';

@@ -1,6 +1,7 @@
 /**
- * Finds traces of the records that a recovery has lost, in receipts that TSAs have kept. From state machine version 6 on, every measurement counts
- * the stops, releases and refused keys of its device. So a receipt shows that some of those records are lost, though not which.
+ * Finds traces of the records that a recovery has lost, in receipts that TSAs have kept. From state machine version 6 on, every measurement
+ * states how many stops, releases and refused keys its device has had. If a receipt's count is higher than the cluster's, some of those
+ * records are lost, though the receipt does not say which.
  */
 
 import { equalBytes } from '#base/bytes.js';

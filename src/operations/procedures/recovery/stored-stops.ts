@@ -1,6 +1,7 @@
 /**
- * Finds the stops that a recovery has lost, in copies of the TSAs' local stores. A TSA that is offline reports nothing, and a stop leaves no receipt, so
- * its file `STOP` may be the only trace. Nobody has signed that file: its only effect is that a release with `--all` skips the device.
+ * Finds the stops that a recovery has lost, in copies of the TSAs' local stores. A TSA that is offline reports nothing, and a stop leaves no
+ * receipt, so the file `STOP` in the TSA's store may be the only trace. Nobody has signed that file, so its only effect is that
+ * `taactl recovery release --all` skips the device.
  */
 
 import { dirname, resolve, sep } from 'node:path';

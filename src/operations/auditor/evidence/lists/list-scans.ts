@@ -1,7 +1,7 @@
 /**
- * Finds the token lists of given tokens in a log that has no search index, such as a backup, or a cluster that is still building its index. The
- * list of a token lies in the records from two minutes before the token until the cluster accepts no list for that time any more, which is usually
- * 15 minutes later. Tokens of one day share most of those records, so one pass over the log serves all tokens that the caller has named in advance.
+ * Finds the token lists of given tokens in a log that has no search index, such as a backup, or a cluster that is still building its index. A
+ * token's list is recorded between two minutes before the token's time and the cluster's deadline for that list, usually 15 minutes after the
+ * token. Tokens of one day share most of those records, so one pass over the log serves all tokens that the caller has named in advance.
  */
 
 import { commonOf } from '#state-machine/records/index.js';
