@@ -1,6 +1,6 @@
 /**
  * Lays out an audit certificate for printing and filing (時刻監査証), in the blocks that the monthly report's renderer draws. Everything on the
- * sheet comes from verified evidence, except for the names, which are marked.
+ * sheet comes from verified evidence, except for the names of subscriber, TSA and TAA, which are marked as unproven.
  */
 
 import type { Language } from '#base/language.js';

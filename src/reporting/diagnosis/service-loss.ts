@@ -1,7 +1,7 @@
 /**
- * Decides from the TSAs' leases whether the service is lost, for the nodes' alarm SERVICE_LOST and for `taactl doctor`. A *loss of
- * service* is a moment at which most of the TSAs that were being served got their last certificate. Each bar runs from a device's last
- * certificate to the end of that lease:
+ * Decides from the TSAs' leases whether the service is lost, for the nodes' alarm SERVICE_LOST and for `taactl doctor`. The service is *lost*
+ * if most of the TSAs that had a lease at some moment have got no certificate since, and their leases have ended. Each bar runs from a
+ * device's last certificate to the end of that lease:
  *
  *   a   ├────┤                               a was switched off long before, and takes no part
  *   b                ├───────┤

@@ -5,8 +5,8 @@
  *   true time       ── 10:00:00 ── clocks disrupted ── stop ── release ── a clock is synchronised at 10:05:00 ──▶
  *   cluster time       10:00:00    10:00:00            10:00:00  10:00:00   10:05:00
  *
- * The log does not say which node led. So the time at which any clock failed is treated as frozen. If a follower's clock failed, only that
- * one record bears the time, and "not before" is still true of that record.
+ * The log does not say which node led. So the time at which any node's clock failed is treated as frozen. If that node was a follower, only
+ * the record of the failure bears that time, and "not before" is still true of that record.
  */
 
 import type { CborMap } from '#base/cbor.js';

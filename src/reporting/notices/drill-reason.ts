@@ -1,7 +1,7 @@
 /**
- * Recognises the fixed reason text that marks the orders of a drill. A notice calls a stop a drill by that text alone. Monthly reports use a
- * stronger proof, but that proof needs the whole history, and can be withdrawn after a notice was sent. So `taactl` and the console refuse
- * the text wherever a person types a reason.
+ * Recognises the fixed reason text that marks the orders of a drill. A notice calls a stop a drill by that text alone, so `taactl` and the
+ * console refuse the text wherever a person types a reason. Monthly reports also require that the register announced the drill. Notices cannot
+ * do so, because that check needs the whole history, and its result can change after a notice was sent.
  */
 
 import { DRILL_REASON } from '#state-machine/register/stop-drill.js';

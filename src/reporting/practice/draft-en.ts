@@ -1,7 +1,7 @@
 /**
- * The English draft of a TAA policy. It describes what the software does and what the criteria oblige the operator to do, and marks the gaps
- * that only the operator can fill. Nodes of every release parse a published policy, so the draft keeps the criteria's item numbers D1.1 to
- * D1.14 in the chapters' headings, and uses only the variables that those nodes know. The rendered page hides these numbers.
+ * The English draft of a TAA policy. It describes what the software does and what the criteria oblige the operator to do, and marks the gaps that only
+ * the operator can fill. Nodes of older releases must be able to check a published policy. So the draft uses only the variables that they know, and
+ * keeps the criteria's item numbers D1.1 to D1.14, which they look for, in the chapters' headings. The rendered page hides these numbers.
  */
 
 export const englishDraft = `# [FILL IN: name of the service] TAA policy

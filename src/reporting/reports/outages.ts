@@ -1,6 +1,6 @@
 /**
- * Finds the periods in which the whole cluster recorded nothing. Only the times of single records are read, so every kind of `ReportLog`
- * gives the same result.
+ * Finds the periods in which the whole cluster recorded nothing. The search reads only the times of records, so its result is the same with or
+ * without a search index.
  */
 
 import { setImmediate as pause } from 'node:timers/promises';

@@ -1,7 +1,7 @@
 /**
- * The manifest of a compliance export. A hash detects a changed file, and two checksums locate the change if it is a single byte: the sum of
- * the bytes differs by the change, and the weighted sum by the change times the byte's position. The hash confirms the result, so the
- * checksums need not resist forgery.
+ * The manifest of a compliance export, which lists a hash and two checksums for each file. The hash detects a changed file. If a single byte
+ * has changed by d, the checksums locate it: the sum of the bytes differs by d, and the weighted sum by d times the byte's position. The hash
+ * confirms the result, so the checksums need not resist forgery.
  *
  * Each line is `SHA-256 length sum weighted-sum path`. The last line has no path and covers all the lines before it.
  */

@@ -1,6 +1,6 @@
 /**
- * Collects the *background* of a monthly report: the facts that its pages need from the log, because the report's own bytes lack them. For
- * example, the bytes show a month without audits both for a spare TSA that was never started and for a TSA that broke down last year.
+ * Collects the *background* of a monthly report: the facts that its pages need from the log, because the report's recorded data (./format.ts) lacks
+ * them. For example, that data shows the same month without audits for a spare TSA that was never started and for a TSA that broke down last year.
  *
  * Only the records from which the report was derived count, so a report shows the same figures whenever it is rendered.
  */

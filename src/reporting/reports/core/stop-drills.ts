@@ -1,7 +1,6 @@
 /**
- * Finds the records of stops that were drills, for monthly reports (./background.ts) and for the accreditation dossier. Anybody who may stop
- * a TSA can sign an order with the drill's reason, so a stop counts as a drill only if the register announced the drill. Any other stop
- * counts as real.
+ * Finds the records of stops that were drills, for monthly reports (./background.ts) and for the accreditation dossier. Anybody who may stop a TSA can
+ * sign an order with the reason text of a drill, so a stop counts as a drill only if the register announced the drill. Any other stop counts as real.
  */
 
 import type { CborMap } from '#base/cbor.js';

@@ -1,7 +1,7 @@
 /**
- * Finds the part of a month in which a TSA was entitled to the service. The report's data, on which the nodes must agree, counts a TSA's
- * retirement and all time after a termination as unserved. The pages leave that time out, because otherwise one retired TSA would lower its
- * subscriber's availability for ever.
+ * Finds the part of a month in which a TSA was entitled to the service. The report's data, on which the nodes must agree, counts the time in
+ * which a TSA was retired, or its service terminated, as unserved. The pages leave that time out, because otherwise one retired TSA would
+ * lower its subscriber's availability for ever.
  */
 
 import { taaOids } from '#base/oids.js';

@@ -1,4 +1,4 @@
-/** Checks that a register entry has a plausible document file. */
+/** Checks that a register entry has a plausible document: a file that is not tiny, and is not reused for many kinds of entry. */
 
 import { hexOf } from '#base/bytes.js';
 import { MIN_DOCUMENT_BYTES, MAX_KINDS_PER_FILE } from '#state-machine/register/implausible-files.js';

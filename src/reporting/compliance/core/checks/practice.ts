@@ -1,4 +1,4 @@
-/** Compliance checks on the TAA policy (運用規程). Each node examines the registered version and fetches its published page. */
+/** Compliance checks on the TAA policy (運用規程). They read the nodes' records of examining that document and fetching its web page. */
 
 import type { ExaminedPractice } from '#state-machine/members/node-report.js';
 import { isPublic } from '../addresses.js';

@@ -1,4 +1,4 @@
-/** Compliance checks on the register: papers are in force, required work was done, and no case is left open. */
+/** Compliance checks on the register: papers are in force, required work was done, and no entry such as an incident is left open. */
 
 import { UNREGISTERED_PERSON, EVERYBODY, readers, type Day } from '#state-machine/register/entry.js';
 import { isDrill } from '#state-machine/register/drills.js';

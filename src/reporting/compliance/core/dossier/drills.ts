@@ -1,7 +1,7 @@
 /**
  * Summarises each drill for the accreditation dossier, in English or Japanese. A drill's own written report is English, and its hash is on
- * record, so that report cannot be translated. The summary comes from the steps of the drill's register entry, and says only what every
- * drill of that kind must have observed in order to pass.
+ * record, so that report cannot be translated. So the summary takes the outcome from the drill's register entry, and adds a fixed text that
+ * says what any passed drill of that kind has shown.
  */
 
 import type { Language } from '#base/language.js';

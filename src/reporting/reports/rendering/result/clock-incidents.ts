@@ -1,7 +1,7 @@
 /**
- * Adds a hint to a monthly report that an incident of the TAA's clocks may have caused a TSA's loss of service. While those clocks fail, a
- * sound TSA gets no audits, or inconclusive ones. An incident does not prove the cause, so the report still advises checking the TSA. A
- * period in which no node's clock served time is reported with its own cause (../frozen-time.ts), and needs no hint.
+ * Adds a hint to a monthly report if an incident of the TAA's clocks may have caused a TSA's loss of service. While those clocks fail, a sound
+ * TSA gets no audits, or inconclusive ones. An incident does not prove the cause, so the report still advises checking the TSA. A period in
+ * which no node's clock served time is reported with its own cause (../frozen-time.ts), and needs no hint.
  */
 
 import { abs } from '#base/time/arithmetic.js';
