@@ -3,9 +3,9 @@
  * of `taa/verify`. For each document it answers three questions: is the document unchanged, since when, and
  * do audits vouch for the clock of its TSA?
  *
- * ./folder-stamps.ts finds the stamps of each document, a `Judge` from the examination gives the answer for
- * each time-stamp token, and ./result.ts combines the answers. This file connects those steps, and leaves out
- * the documents that ./period.ts finds outside the period.
+ * ./folder-stamps.ts finds the stamps of each document, a `Judge` that ../examination builds from the evidence gives the answer for each
+ * time-stamp token, and ./result.ts combines the answers. This file connects those steps, and leaves out the documents that ./period.ts finds
+ * outside the period that the user asked for.
  */
 
 import type { TaiNs } from '#base/time/types.js';

@@ -1,6 +1,7 @@
 /**
- * Applies `taactl check --confirmed`, with which a holder accepts only confirmed tokens. An unconfirmed token then dates no document, but
- * says nothing against one either. For example, a supplier's unconfirmed stamp does not fail an invoice that its holder has had stamped again.
+ * Applies `taactl check --confirmed`, with which a holder accepts only confirmed tokens. An unconfirmed token then proves no date for its
+ * document, but does not count against the document either. For example, a supplier's unconfirmed stamp does not fail an invoice that its
+ * holder has had stamped again.
  *
  * Invariant: the option makes no answer better, and keeps every answer that speaks against a token.
  */

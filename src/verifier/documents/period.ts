@@ -1,6 +1,7 @@
 /**
- * Decides which documents are left out of the report for a period. Anybody can add a copy or another stamp to a check, and that must not take
- * a document out of the period of its own stamp. So stamps that do not count for the answer still count for the period.
+ * Decides which documents are left out when the user limits a report to a period. A document belongs to the period in which it was stamped.
+ * Anybody can add a copy or another stamp to a check, and that must not move the document out of the period. So even stamps that do not count
+ * for the answer count for the period.
  */
 
 import type { TaiNs } from '#base/time/types.js';

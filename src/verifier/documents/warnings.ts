@@ -1,7 +1,7 @@
 /**
- * Finds the warnings for a document that matches its stamp. A stamp proves nothing about earlier times, so whoever edits a document can
- * have it stamped again. A warning names a sign of such an edit, or a place where the check could not look for one. Two further warnings
- * are about the key of the stamp.
+ * Finds the warnings for a document that matches its stamp. A stamp proves nothing about earlier times, so whoever edits a document can have
+ * it stamped again. A warning names a sign of such an edit, or a place where the check could not look for one. Two further warnings say that
+ * the stamp's key was reported stolen, or is revoked.
  */
 
 import type { TaiNs } from '#base/time/types.js';

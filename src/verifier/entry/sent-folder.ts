@@ -1,6 +1,7 @@
 /**
- * Lays a document out as a folder, with its token and its proof file beside it. In a folder the names say which file is what. Here the
- * caller has said so, and the sender chose the name. So a document that is named `a.proof` or `~$a.xlsx` stays a document.
+ * Presents a document, its token and its proof file as a folder, for the code that checks folders. That code tells a file's role from its
+ * name, but here the caller has stated the roles, and the sender chose the names. So a document that is named `a.proof` or `~$a.xlsx` must
+ * still be treated as a document.
  */
 
 import { hexOf } from '#base/bytes.js';

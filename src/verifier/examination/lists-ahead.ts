@@ -2,8 +2,8 @@
  * Decides which hourly list files a check fetches in parallel, for `taactl check`, the verification page and `Verifier`. Fetching one after
  * the other would cost a round trip for each hour of a year.
  *
- * Invariant: fetching early reveals no additional hour to the server. A list is fetched early only for a token that is about to be judged,
- * and only if that token's own answer, with its proof files and all other evidence, names the list.
+ * Invariant: fetching early reveals no additional hour to the server. A list is fetched early only for a token that is about to be judged, and
+ * only if that token's answer still needs the list after its proof files and all other evidence have been used.
  */
 
 import { hexOf } from '#base/bytes.js';

@@ -3,8 +3,8 @@
  *
  * 1. A PDF, a file that a token matches or is named after, and the file that the caller calls the document, are documents.
  * 2. A file that is named like evidence is evidence. If it does not verify, it is set aside.
- * 3. Any other file is evidence only if the whole file is, and a trusted TAA has signed it. X.509 certificates, CRLs and OCSP responses
- *    need no TAA.
+ * 3. Any other file is evidence only if it holds nothing but evidence, and a trusted TAA has signed it. X.509 certificates, CRLs and OCSP
+ *    responses need no TAA.
  * 4. A file that is named like a genesis, and is not that of a trusted TAA, is set aside.
  *
  * Invariant: no choice of a name or of contents takes a stamped document out of the check. A document whose contents verify as evidence

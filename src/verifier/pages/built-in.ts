@@ -1,4 +1,4 @@
-/** Reads what is embedded in a verification page's HTML file, so that commands and TAAs that write into one folder recognise their own pages. */
+/** Reads what a verification page's HTML has built in, such as the genesis, so that a command can tell its own pages in a folder from those of others. */
 
 const mainTagOf = (page: string): string => /<main data-[^>]*>/.exec(page)?.[0] ?? '';
 

@@ -1,7 +1,4 @@
-/**
- * The additions that the report and the CSV file show beside the results of a check: the caller's titles and columns for each document, and
- * the audits.
- */
+/** The optional additions to the report and the CSV file of a check: the caller's titles and columns for each document, and each stamp's audits. */
 
 import type { CheckRecord } from '../record.js';
 import type { DocumentResult } from '../rows.js';

@@ -1,4 +1,4 @@
-/** Describes a token's answer that does not rest on individual audit records, for `taactl cert verify` and the verification page. */
+/** Words the answer about a token when no bracket decided it (a coverage statement did, say), for `taactl cert verify` and the verification page. */
 
 import type { TaiNs } from '#base/time/types.js';
 import { isCovered, shownAnswer } from '#evidence/answer/answer.js';

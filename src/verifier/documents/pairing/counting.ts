@@ -1,6 +1,6 @@
 /**
- * Decides which of the stamp files that were paired with a document count for that document. Anybody who adds a file to a check can choose
- * its name, damage a copy of a token, or stamp the same bytes again, and none of that may fail another person's document.
+ * Decides which of the stamp files that were paired with a document count for that document. Anybody who adds a file to a check can choose its
+ * name, damage a copy of a token, or stamp the same bytes again, and none of that must make another person's document fail the check.
  *
  * A document's *own* stamps lie inside it or beside it. An *outsider* lies in another folder or ZIP file.
  *

@@ -1,13 +1,14 @@
 /**
- * Decides with which document each token file and detached signature is compared. The first rule that applies counts:
+ * Decides with which document each token file and detached signature is compared. In these rules, "it" is the token file or signature, and the
+ * first rule that applies counts:
  *
  * 1. A file after which it is named, and which matches it.
  * 2. A file whose full name it bears, beside it or one folder up, although it does not match. Otherwise a copy of the original would hide an alteration.
  * 3. Any file that matches it, and of identical files the nearest, and then the one after which it is named.
  * 4. A file after which it is named, beside it or one folder up, and which no other stamp file matches.
  *
- * A file that was given under the name of a stamped file, and that has no stamp file of its own, is compared with that file's stamps.
- * A token file that holds no token, such as a TSA's refusal, belongs to the file after which it is named.
+ * If two files have the same name and only one has a stamp file, both are compared with that stamp file. A token file that holds no token,
+ * such as a TSA's refusal, belongs to the file after which it is named.
  *
  * Pairing proves nothing. Every pair is compared when its document is examined, and ./counting.ts then decides which pairs count.
  */

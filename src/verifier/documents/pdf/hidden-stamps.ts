@@ -1,6 +1,6 @@
 /**
- * Searches for time-stamps in the parts of a PDF that a scan of its raw bytes cannot see, such as compressed object streams. So a check
- * says "no stamp" only if that is true, and a new stamp hides no old stamp.
+ * Searches for time-stamps in the parts of a PDF that a scan of its raw bytes cannot see, such as compressed object streams. Without this
+ * search, a check could wrongly say "no stamp", or miss the old stamp of a PDF that was edited and stamped again.
  */
 
 import { outcomes } from '../outcomes.js';

@@ -1,4 +1,4 @@
-/** RC4, which is broken, and which Node no longer offers. It serves only to read PDFs (`allowListExceptions`). */
+/** Implements RC4, which is broken and which Node no longer offers, only to read encrypted PDFs. `allowListExceptions` declares this use. */
 
 /** @returns a function that encrypts or decrypts the successive parts of one message */
 export function rc4(key: Uint8Array): (part: Uint8Array) => Uint8Array {

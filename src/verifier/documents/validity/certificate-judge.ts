@@ -1,9 +1,10 @@
 /**
- * Adjusts the TAAs' answer about a token by X.509 certificates, CRLs and OCSP responses. Such data inside a document counts for that
- * document, so this step runs after the TAAs' evidence, which gives a token the same answer in all documents.
+ * Adjusts the TAAs' answer about a token by X.509 certificates, CRLs and OCSP responses. The TAAs' evidence gives a token the same answer in
+ * all documents, but such data inside a document counts only for that document. So this step runs afterwards, for each document.
  *
  * Invariant: the step takes a Yes away only by a revocation that the unit's own CA has signed, or while a sender may be hiding such a
- * revocation. The step never gives a Yes, and gives Valid only if no TAA has anything to say about the token.
+ * revocation. The step never gives a Yes, and gives Valid (the TSA's certificate is good, but no audit vouches for its clock) only if no TAA's
+ * evidence concerns the token.
  */
 
 import { remembering } from '#base/caches/remember.js';

@@ -1,6 +1,7 @@
 /**
- * Says why the evidence in the details of a stamp gives another answer than the check. For example, the audits give "Yes, by audits", and
- * `--confirmed` turns that into Not shown. Without this sentence, a reader would quote whichever of the two answers suits them.
+ * Explains why the answer in the details of a stamp, which comes from the evidence alone, differs from the final answer of the check. For
+ * example, the audits give "Yes, by audits", and `--confirmed` turns that into Not shown. Without an explanation, a reader would quote
+ * whichever of the two answers suits them.
  */
 
 import { isCovered, shownAnswer } from '#evidence/answer/answer.js';

@@ -1,7 +1,7 @@
 /**
- * Finds what `taactl check --details` shows about a stamp: the audits, the permission, the signer and the doubts in the evidence that a
- * proof file would hold for that stamp. The details only explain. The answer is always that of the stamp's row, which may rest on more than
- * this evidence, so ./differences.ts says why the two differ.
+ * Finds what `taactl check --details` shows about a stamp: the audits, the permission, the signer and the doubts in the evidence that a proof
+ * file would hold for that stamp. The details only explain. The answer is always that of the stamp's row, which may rest on more than this
+ * evidence, so ./differences.ts explains any difference between the row and the details.
  */
 
 import type { TaaName } from '#evidence/answer/token-verdict.js';
