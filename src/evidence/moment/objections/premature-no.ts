@@ -1,15 +1,15 @@
 /**
  * Keeps a verifier from saying No to a good token. A stop, a refused key or a failed audit forbids issuing only until a release or a pass
- * follows, so a No needs evidence that none followed before the moment ended. Without such evidence the No is *premature*, and that part
- * of the answer is not shown.
+ * follows, so a No needs evidence that none followed up to the token's time. Without such evidence the No is *premature*, and the
+ * answer is Not shown.
  *
  *   the log            ── stop ───────────── release ── pass ── token ──────────▶
  *   old checkpoint     ──────────]                                  not shown
  *   new checkpoint     ───────────────────────────────────────────────]   yes
  *
  * Records from after the moment can prove that nothing followed, because they count the restrictions and the audit certificates. The date of a
- * checkpoint proves nothing, because whoever sends a file can remove a release from it. So without records from after the moment, a No is
- * given only by a program that has just searched the log itself.
+ * checkpoint proves nothing, because a bracket holds only chosen records, and its sender can leave a release out. So without records from after
+ * the moment, a No is given only by a program that has just searched the log itself.
  *
  * A No about a token also needs to know every device that may have made the token. For example, a failed host is replaced, and the new host
  * takes over its unit. A bracket of the old host from before the replacement proves that this host was forbidden, but not that it still had

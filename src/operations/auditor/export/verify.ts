@@ -1,6 +1,6 @@
 /**
- * Verifies offline the folder that ./write.ts exports. The folder's manifest (a list of hashes) shows which files have changed since the export, and
- * where. Records and documents are proven from the genesis, so a forged manifest cannot hide a change to them. The pages and samples are protected only
+ * Verifies offline the folder that ./write.ts exports. The folder's manifest (a list of hashes) shows which files have changed since the export.
+ * Records and documents are proven from the genesis, so a forged manifest cannot hide a change to them. The HTML pages and the sample PDFs are protected only
  * by the export's checksum, which is the manifest's hash. Nothing here shows that the verdicts in the compliance table follow from the log.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Simulates a cluster of three clocks with the generated configuration, to which the events of ./events.ts happen. Every ten seconds
- * ./oracle.ts judges each site. The first fault ends the simulation.
+ * Simulates the clocks of three sites, to which the events of ./events.ts happen. Every ten seconds ./oracle.ts judges each site.
+ * The simulation ends as soon as the oracle finds a failure that no event justifies.
  */
 
 import { MINUTE, NS_PER_S, type TaiNs } from '#base/time/types.js';
