@@ -22,6 +22,7 @@ import {
   unaryCall,
   wouldWaitForConnection,
 } from '#platform/wire/unary-call.js';
+import { methodsByName } from '#platform/wire/methods.js';
 import { decode } from './decode.js';
 import type { Answer, Method, Request } from './messages.js';
 
@@ -48,16 +49,7 @@ export interface PoolOptions {
   readonly vainWaits?: VainWaits;
 }
 
-const mutatingMethods: readonly Method[] = [
-  'SubmitCommand',
-  'PutDocument',
-  'TransferLeadership',
-  'DismissFinding',
-  'TestMail',
-  'IssueNtpKey',
-];
-
-export const isMutating = (method: Method): boolean => mutatingMethods.includes(method);
+export const isMutating = (method: Method): boolean => methodsByName.get(method)?.isMutating === true;
 
 type Unary<M extends Method> = (
   request: Request<M>,

@@ -37,6 +37,8 @@ interface Row<Field = string> {
    * `ListExpiries`, and is recorded only if a TSA's certificate is in the list.
    */
   readonly recorded: 'always' | 'byAnswer' | 'never';
+  /** The call changes something. So a dry run does not make it, and a client that loses the answer reports that it may have acted. */
+  readonly isMutating?: boolean;
   /** SubscriberService repeats the method for a subscriber's staff. It has a handler of its own, which limits the answer to their data. */
   readonly hasSubscriberTwin?: boolean;
 }
@@ -73,7 +75,7 @@ const rows: Rows = {
   'taa.v1.AdminService': {
     GetStatus: { roles: forStaff, consistency: 'local', recorded: 'never', hasSubscriberTwin: true },
     // The signature in the command authorises it, so the submitter needs no permission for the order itself.
-    SubmitCommand: { roles: forStaff, consistency: 'local', recorded: 'never' },
+    SubmitCommand: { roles: forStaff, consistency: 'local', recorded: 'never', isMutating: true },
     CheckOrder: { roles: forStaff, consistency: 'current', recorded: 'never' },
     ListClients: { roles: forStaff, consistency: 'current', recorded: 'always', hasSubscriberTwin: true },
     GetPolicy: { roles: forStaff, consistency: 'current', recorded: 'never' },
@@ -88,9 +90,9 @@ const rows: Rows = {
       recorded: 'always',
       hasSubscriberTwin: true,
     },
-    TestMail: { roles: forOperators, consistency: 'local', recorded: 'never' },
+    TestMail: { roles: forOperators, consistency: 'local', recorded: 'never', isMutating: true },
     // Writes a record of its own, before it answers.
-    IssueNtpKey: { roles: forOperators, consistency: 'local', recorded: 'never' },
+    IssueNtpKey: { roles: forOperators, consistency: 'local', recorded: 'never', isMutating: true },
     ListInterruptions: { roles: forStaff, consistency: 'current', recorded: 'byAnswer' },
     GetClock: { roles: forStaff, consistency: 'local', recorded: 'never', hasSubscriberTwin: true },
     GetGenesis: { roles: forStaff, consistency: 'current', recorded: 'never', hasSubscriberTwin: true },
@@ -100,8 +102,8 @@ const rows: Rows = {
     // Needs no signed command: a root has signed the certificates, and their keys are registered.
     PutCertificates: { roles: forStaffExceptAuditors, consistency: 'local', recorded: 'never' },
     // Needs no signed command: it changes nothing that lasts.
-    TransferLeadership: { roles: forOperators, consistency: 'local', recorded: 'never' },
-    DismissFinding: { roles: forOperators, consistency: 'local', recorded: 'never' },
+    TransferLeadership: { roles: forOperators, consistency: 'local', recorded: 'never', isMutating: true },
+    DismissFinding: { roles: forOperators, consistency: 'local', recorded: 'never', isMutating: true },
     ListEntries: { roles: forStaff, consistency: 'current', recorded: 'always' },
     ListDocuments: { roles: forStaff, consistency: 'current', recorded: 'always', hasSubscriberTwin: true },
     // Auditors get only the documents that the register entry makes available to them.
@@ -111,7 +113,7 @@ const rows: Rows = {
       recorded: 'always',
       hasSubscriberTwin: true,
     },
-    PutDocument: { roles: forStaffExceptAuditors, consistency: 'local', recorded: 'never' },
+    PutDocument: { roles: forStaffExceptAuditors, consistency: 'local', recorded: 'never', isMutating: true },
   },
   'taa.v1.LogService': {
     GetCheckpoint: {

@@ -99,7 +99,15 @@ test('a word behind --dry-run does not switch it off', async (t) => {
 test('the connection of a dry run changes nothing, whatever a command asks of it', async (t) => {
   const tls = cluster.material('admin', 'admin');
   const connection = new Connection({ cluster: clusterId, endpoints: [], tls, isReadOnly: true });
-  for (const method of ['SubmitCommand', 'PutDocument', 'TransferLeadership'] as const)
+  const changes = [
+    'SubmitCommand',
+    'PutDocument',
+    'TransferLeadership',
+    'DismissFinding',
+    'TestMail',
+    'IssueNtpKey',
+  ] as const;
+  for (const method of changes)
     await t.throwsAsync(connection.call(method, {}), { message: /a dry run does not call/ });
 });
 
