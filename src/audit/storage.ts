@@ -6,7 +6,7 @@
  * growing right edge is part of the ledger snapshot.
  */
 
-import type { DetachedBody, LeafIndex, TreeSize, TreeHead } from './types.js';
+import type { DetachedBody, TreeSize, TreeHead } from './types.js';
 
 /**
  * The right edge of the tree and the replicated state after one applied Raft entry. Stored as one value, so that they
@@ -163,5 +163,3 @@ export interface WitnessStore {
   /** `done` runs after fsync of the file and its directory. At most one call is outstanding. */
   save(state: WitnessState, done: (error: Error | null) => void): void;
 }
-
-export type { LeafIndex };

@@ -187,8 +187,8 @@ export class Laboratory {
   }
 
   /** The honest TSA's first certificate that verifies. @throws Error when there is none in time */
-  firstCertificate(timeoutMs = FIRST_CERTIFICATE_TIMEOUT_MS): Promise<void> {
-    return this.honest.permitted(timeoutMs);
+  firstCertificate(): Promise<void> {
+    return this.honest.permitted(FIRST_CERTIFICATE_TIMEOUT_MS);
   }
 
   /** Has the honest TSA stamp the sample PDF, unless an earlier run did. @returns its path; null if `stopped` came first */

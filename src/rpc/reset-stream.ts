@@ -9,11 +9,8 @@ import { http2StreamOf } from './http2-stream.js';
 /** How long a client has to read the status before the reset. Unit: ms. */
 export const GRACE_MS = 1_000;
 
-export function resetStream(
-  call: { once(event: 'cancelled', listener: () => void): unknown },
-  graceMs: number = GRACE_MS,
-): void {
-  const timer = setTimeout(() => resetStreamNow(call), graceMs);
+export function resetStream(call: { once(event: 'cancelled', listener: () => void): unknown }): void {
+  const timer = setTimeout(() => resetStreamNow(call), GRACE_MS);
   call.once('cancelled', () => {
     clearTimeout(timer);
   });

@@ -51,8 +51,8 @@ export function periodOf(
 }
 
 /** The first instant of a time, a day or a month. @throws CliError usage */
-export const startOf = (flag: string, text: string, now: TaiNs = taiFromDate(Date.now())): TaiNs =>
-  parseArgument(flag, () => spanOf(text, now, 'Z')).from;
+export const startOf = (flag: string, text: string): TaiNs =>
+  parseArgument(flag, () => spanOf(text, taiFromDate(Date.now()), 'Z')).from;
 
 function spanOf(text: string, now: TaiNs, defaultZone: string): WrittenSpan {
   const plain = text.normalize('NFKC').trim();

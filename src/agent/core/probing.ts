@@ -21,8 +21,6 @@ import { MAX_PROBES, ProbeSchedule } from './probe-schedule.js';
 import { CLOSING_TIME, isNearLeapSecond, type Open } from './status.js';
 import { contradiction, offsetBounds, type OffsetBounds, type TokenTime } from './tokens.js';
 
-export { withFault } from './faults.js';
-
 /** After a longer interruption, the earlier probes of a round say too little about the clock. */
 const MAX_INTERRUPTION = 5n * NS_PER_S;
 /** Enough for an application server to start. */

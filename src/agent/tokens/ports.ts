@@ -82,8 +82,6 @@ export interface GateUpdate {
   readonly wrongTokens: WrongTokens | null;
 }
 
-export type ProbeResult = TsaResult;
-
 export interface ProberPorts {
   readonly timers: Timers;
   readonly random: (length: number) => Uint8Array;
@@ -92,6 +90,6 @@ export interface ProberPorts {
   readonly uptime?: Uptime;
   readonly observe: () => { readonly status: AgentStatus; readonly snapshot: Snapshot };
   /** Calls `done` once and later, within the timeout. @returns a function that cancels the request */
-  readonly send: (request: Uint8Array, done: (result: ProbeResult) => void) => () => void;
+  readonly send: (request: Uint8Array, done: (result: TsaResult) => void) => () => void;
   readonly onGateUpdate: (update: GateUpdate) => void;
 }

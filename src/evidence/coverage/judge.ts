@@ -55,8 +55,6 @@ import {
   type UnitCoverage,
 } from './statement.js';
 
-export { MAX_DOUBTS_AGE } from '../answer/findings.js';
-
 /** What a verified evidence file is about. */
 export interface EvidenceSummary {
   readonly device: string;

@@ -60,7 +60,6 @@ export { isDoubtsFile } from './files.js';
 export type { FromLog } from './cases/key-holder.js';
 export type { GroupMember } from './group.js';
 export type { ClockAnswer } from './clock.js';
-export type { FailedAudit } from './evidence.js';
 export type { IssuingAnswer } from './issuing.js';
 export type { MomentQueryRefusal };
 export type { SignerAnswer } from './signer.js';

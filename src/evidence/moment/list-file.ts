@@ -9,7 +9,7 @@ import { encode } from '#base/cbor.js';
 import { decodeFile } from '#base/cbor/budget.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { contentKey, remembering } from '#base/caches/remember.js';
-import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '#base/time/leap-table.js';
+import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
 import { HOUR, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { toBundleRefusal, type BundleRefusal, type BundleTrust } from '../certificate/bundle.js';
 import { recordOf } from '../log/audit-records.js';
@@ -151,16 +151,6 @@ export const periodOfHour = (hour: number): TaiInterval => ({
   earliest: taiNs(taiFromPosixNs(BigInt(hour) * HOUR, builtinLeapTable) - MARGIN),
   latest: taiNs(taiFromPosixNs(BigInt(hour + 1) * HOUR, builtinLeapTable) + MARGIN),
 });
-
-/** The hours for whose tokens a list can count. */
-export function hoursOf({ earliest, latest, since, until }: TokenListRecord): readonly number[] {
-  const hourAt = (time: bigint): number => Number(posixNsFromTai(taiNs(time), builtinLeapTable) / HOUR);
-  const from = earliest > since ? earliest : since;
-  const to = latest < until ? latest : until;
-  if (from > to) return [];
-  const first = hourAt(from - MARGIN);
-  return Array.from({ length: hourAt(to + MARGIN) - first + 1 }, (_, i) => first + i);
-}
 
 /**
  * Whether the file of the hour is due: two days have passed, and no later list can count for one of its tokens.

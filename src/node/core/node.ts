@@ -47,7 +47,7 @@ import { workOf } from './health/work.js';
 import { Lifecycle } from './lifecycle.js';
 import { OwnEvents } from './own-events.js';
 
-export type { NodeCoreHooks, NodeCoreOptions, Observer, SessionCaller } from './node-api.js';
+export type { NodeCoreHooks, NodeCoreOptions, Observer } from './node-api.js';
 import { wouldPassForFresh } from './token-audits/late-failure.js';
 import type { SignedCommandSubmission, SessionPeer, ReportedStop } from '#platform/wire/node-types.js';
 

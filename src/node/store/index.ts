@@ -6,7 +6,7 @@ export {
   recordedEngine,
   type DataDirectory,
 } from './data-directory.js';
-export { chooseEngine, engineLoads, type DiskEngine } from './engines/engine.js';
+export { chooseEngine, type DiskEngine } from './engines/engine.js';
 export { moveLedger, type MoveProgress } from './ledger/move.js';
 export { StoreError, type StoreErrorCode } from './errors.js';
 export { inspectDirectory, type Inspection } from './inspection.js';

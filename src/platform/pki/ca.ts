@@ -61,18 +61,11 @@ export interface RootRequest extends Validity {
   readonly organization?: string;
 }
 
-/** Unpredictable octets; seeded ones in the simulator. */
-export type RandomSource = (length: number) => Uint8Array;
-
 /** DER of a self-signed root certificate for the key of `signer` (ECDSA P-384 or P-256). */
-export function createRoot(
-  request: RootRequest,
-  signer: SynchronousSigner,
-  random: RandomSource = randomBytes,
-): Uint8Array {
+export function createRoot(request: RootRequest, signer: SynchronousSigner): Uint8Array {
   const name = encodeName(request.commonName, request.organization);
   return signCertificate(signer, {
-    serial: randomSerial(random),
+    serial: randomSerial(),
     issuer: name,
     subject: name,
     notBefore: request.notBefore,
@@ -89,11 +82,7 @@ export function createRoot(
 }
 
 /** Opens the authority for a root certificate and its key. @throws IssueRefusedError if the two do not match */
-export function openAuthority(
-  certificateDer: Uint8Array,
-  signer: SynchronousSigner,
-  random: RandomSource = randomBytes,
-): CertificateAuthority {
+export function openAuthority(certificateDer: Uint8Array, signer: SynchronousSigner): CertificateAuthority {
   const certificate = parseCertificate(certificateDer);
   if (!equalBytes(signer.spki, certificate.spki)) {
     throw new IssueRefusedError(
@@ -103,7 +92,7 @@ export function openAuthority(
   requireIssuer(certificate);
   return {
     certificate,
-    issue: (request) => issue(certificate, signer, request, random),
+    issue: (request) => issue(certificate, signer, request),
   };
 }
 
@@ -122,16 +111,11 @@ export function requireIssuer({ der, authority, keyUsage }: Certificate): void {
   );
 }
 
-function issue(
-  root: Certificate,
-  signer: SynchronousSigner,
-  request: IssueRequest,
-  random: RandomSource,
-): Uint8Array {
+function issue(root: Certificate, signer: SynchronousSigner, request: IssueRequest): Uint8Array {
   const uri = formatIdentity(request.identity);
   requireIssuable(root, request);
   return signCertificate(signer, {
-    serial: randomSerial(random),
+    serial: randomSerial(),
     issuer: root.subject,
     subject: encodeName(request.identity.name, request.identity.clusterId),
     notBefore: Math.max(request.notBefore - backdate, root.notBefore),
@@ -184,8 +168,8 @@ function signCertificate(signer: SynchronousSigner, fields: CertificateFields): 
 }
 
 /** A one followed by 126 random bits: positive, never zero, 16 octets. */
-function randomSerial(random: RandomSource): bigint {
-  return (BigInt(`0x${hexOf(random(16))}`) & ((1n << 126n) - 1n)) | (1n << 126n);
+function randomSerial(): bigint {
+  return (BigInt(`0x${hexOf(randomBytes(16))}`) & ((1n << 126n) - 1n)) | (1n << 126n);
 }
 
 /** Network-order octets of an IP address in text. */

@@ -55,7 +55,7 @@ import type {
   PeerNetwork,
 } from '#platform/wire/peers/peer-network.js';
 
-export type { PeerAddress, PeerLaneStatistics, SubscribeCall, SubscriptionTiming };
+export type { PeerLaneStatistics, SubscribeCall, SubscriptionTiming };
 
 export interface PeerNetworkOptions {
   /** Name of this node. */

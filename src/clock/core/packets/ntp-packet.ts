@@ -161,10 +161,10 @@ export const ERA_PIVOT_POSIX_S = 1_704_067_200n;
 const ERA_SECONDS = 1n << 32n;
 
 /** POSIX nanoseconds of an NTP time stamp, rounded down; the result lies in [pivot, pivot + 2^32 s). */
-export function posixNsFromNtp(stamp: bigint, pivotPosixSeconds = ERA_PIVOT_POSIX_S): bigint {
+export function posixNsFromNtp(stamp: bigint): bigint {
   const seconds = stamp >> 32n;
   const fraction = stamp & 0xffff_ffffn;
-  const pivotNtp = pivotPosixSeconds + NTP_TO_POSIX_S;
+  const pivotNtp = ERA_PIVOT_POSIX_S + NTP_TO_POSIX_S;
   const behind = (pivotNtp - seconds + ERA_SECONDS - 1n) / ERA_SECONDS;
   const unfolded = seconds + (behind > 0n ? behind : 0n) * ERA_SECONDS;
   return (unfolded - NTP_TO_POSIX_S) * NS_PER_S + ((fraction * NS_PER_S) >> 32n);

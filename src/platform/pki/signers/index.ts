@@ -18,7 +18,7 @@ import { isTokenUri, parseTokenUri } from './pkcs11/uri.js';
 import type { KeyCustody, StoredKey, TokenCustody } from './stored-key.js';
 
 export { isTokenUri };
-export type { KeyCustody, StoredKey, TokenCustody } from './stored-key.js';
+export type { StoredKey } from './stored-key.js';
 
 /** The token key that a location names; null for a file that holds a private key. It does not touch the token. */
 export const tokenKeyAt = (location: string): TokenKeyName | null =>

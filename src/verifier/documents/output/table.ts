@@ -8,14 +8,7 @@ import { isCovered, shownAnswer, type Shown } from '#evidence/answer/answer.js';
 import { byGravity } from '#evidence/answer/rankings.js';
 import { answers } from '#evidence/messages/answer-words.js';
 import type { AnswerWords } from '#evidence/messages/answers.js';
-import {
-  bilingual,
-  counted,
-  joinSentences,
-  wholeSecond,
-  type Bilingual,
-  type Tone,
-} from '#evidence/messages/text.js';
+import { bilingual, joinSentences, wholeSecond, type Bilingual, type Tone } from '#evidence/messages/text.js';
 import { baseName, withoutExtension } from '../names.js';
 import {
   isMatching,
@@ -24,7 +17,6 @@ import {
   type Integrity,
   type RowAnswer,
   type ShownTotals,
-  type Totals,
 } from '../rows.js';
 
 export const headwords: Readonly<Record<Shown<RowAnswer>, readonly [AnswerWords['tone'], Bilingual]>> = {
@@ -60,15 +52,6 @@ export const integrityWords: Readonly<Record<Integrity, readonly [AnswerWords['t
   unchecked: ['doubt', bilingual('Not checked', '未検証')],
 };
 
-/** The titles of the columns that `rowCells` fills, in English and Japanese. */
-export const columnTitles: readonly Bilingual[] = [
-  bilingual('File', 'ファイル'),
-  bilingual('Time', '時刻'),
-  bilingual('TSA', 'TSA'),
-  bilingual('Answer', '判定'),
-  bilingual('Reason', '理由'),
-];
-
 /** The sentence that says what a check has not judged about these documents. */
 export function notJudgedNote(documents: readonly Pick<DocumentResult, 'rows'>[]): Bilingual {
   const stamps = documents.flatMap(({ rows }) => rows).filter(({ clock }) => clock !== null);
@@ -98,18 +81,6 @@ function stampFileText({ file, document }: CheckRow): string {
   return document !== null && [document, withoutExtension(document)].includes(stem)
     ? file.slice(stem.length)
     : baseName(file);
-}
-
-/** In the order of `columnTitles`. A detached stamp is shown as its document with its own extension: `invoice.xml (.tsr)`. */
-export function rowCells(row: CheckRow, language: Language): readonly string[] {
-  const { file, document, time, tsa, answer } = row;
-  return [
-    document === null ? file : `${document} (${stampFileText(row)})`,
-    time === null ? '-' : timeText(time)[language],
-    tsa ?? '-',
-    headwords[answer][1][language],
-    row.reason[language],
-  ].map(safeText);
 }
 
 /** The titles of the columns that `documentCells` fills. */
@@ -186,10 +157,6 @@ export function documentCells(
       : cell(bilingual(': ', '：')[language] + joinSentences(result.warningsText, reason)[language], warned),
   ];
 }
-
-/** Sums up a check of documents in one line, in English and Japanese. */
-export const totalsText = (totals: Totals, fileCount: number): Bilingual =>
-  totalsAfter(bilingual(counted(fileCount, 'file'), `${fileCount} ファイル`), totals);
 
 /** In Japanese, はい needs a question before it. */
 const yesWithoutQuestion: Partial<Record<Shown<RowAnswer>, string>> = {

@@ -9,7 +9,6 @@ import { signatureFault } from '#verifier/documents/signatures/signature.js';
 import { readSignedData, readSignerInfo } from '#verifier/documents/signatures/signed-data.js';
 import { CHUNK_BYTES, Content, blobSource } from '#verifier/documents/source.js';
 import { readTimeStampResponse } from '#evidence/token/response.js';
-import { rowCells } from '#verifier/documents/output/table.js';
 import { runs } from '../../../support/runs.js';
 import {
   askOn,
@@ -263,7 +262,7 @@ test('a range must have four numbers and cover its own entry, and may hold comme
 
 test('the row of an earlier revision says what was added', async (t) => {
   const reasons = (await rowsOf(samples('signed-then-stamped.pdf'))).map((row) =>
-    rowCells(row, 'en')[4]?.includes('later additions'),
+    row.reason.en.includes('later additions'),
   );
   t.deepEqual(reasons, [true, false]);
 });

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import test from 'ava';
 import { csvOfCheck } from '#verifier/documents/output/csv.js';
 import { totalsLine } from '#verifier/documents/output/summary.js';
-import { cellText, documentCells, rowCells } from '#verifier/documents/output/table.js';
+import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/documents/output/report/check-report.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
@@ -117,8 +117,8 @@ test('totals and report tell the two kinds of Yes apart, and the rows for progra
   t.regex(reportPage(record, 'ja'), /class="good">はい（監査による）<.*正常な判定結果/s);
   t.notRegex(csvOfCheck(record, 'en'), /by audits/);
   t.deepEqual(
-    record.documents.flatMap(({ rows }) => rows.map((row) => rowCells(row, 'en')[3])),
-    ['Yes', 'Yes'],
+    record.documents.flatMap(({ rows }) => rows.map(({ answer }) => answer)),
+    ['yes', 'yes'],
   );
   const allConfirmed = await recordOf(files, {}, judgeOf('yes confirmed', 'yes confirmed'));
   t.regex(resultHeadline(allConfirmed).title.en, /its date is confirmed/);
