@@ -19,7 +19,7 @@ import type { Cost, Trial } from './trial.js';
 const UNITS_OF_TSA = 28;
 
 const clientsOf = async (trial: Trial): Promise<readonly Client[]> =>
-  fetchClients((await trial.cluster()).access, '');
+  fetchClients((await trial.cluster()).access.connection);
 
 /** Each row has a file, which every node stores. */
 export async function importRegister(trial: Trial, rows: number): Promise<Cost> {

@@ -32,9 +32,9 @@ import {
   startTrail,
   type SimpleControl,
 } from './watching/narration.js';
-import type { LabMessage } from './messages.js';
 import { stealKey } from './theft.js';
 import { waitForAudits, type SkipMonitor } from './skipped-time/time-skip.js';
+import type { Bilingual } from '#base/language.js';
 
 const POLL_INTERVAL_MS = 250;
 /**
@@ -139,14 +139,14 @@ export class LabControls {
     return levers.map((lever) => ({ lever, blocker: this.#blocker(lever, observation) }));
   }
 
-  #blocker(lever: LabControl, observation: LabObservation): LabMessage | null {
+  #blocker(lever: LabControl, observation: LabObservation): Bilingual | null {
     if (observation.honest.certificates === 0 && this.#narrations.length === 0) return blockers.starting;
     if (this.#isBusy || this.#isClosed) return blockers.busy;
     if (isClusterStopped(observation)) return lever === 'start-cluster' ? null : blockers.cluster;
     return this.#blockerWhileRunning(lever, observation);
   }
 
-  #blockerWhileRunning(lever: LabControl, observation: LabObservation): LabMessage | null {
+  #blockerWhileRunning(lever: LabControl, observation: LabObservation): Bilingual | null {
     const place = controlSlots[lever];
     if (place === 'node' || place === 'link' || place === 'release' || lever === 'resume-reference')
       return null;
@@ -165,7 +165,7 @@ export class LabControls {
   }
 
   /** @returns why the control cannot be used, or null once its narration has begun */
-  async use(lever: LabControl): Promise<LabMessage | null> {
+  async use(lever: LabControl): Promise<Bilingual | null> {
     const before = await this.#lab.observe();
     const offer = this.offers(before).find((each) => each.lever === lever);
     if (offer === undefined) return blockers.pulled;
@@ -221,7 +221,7 @@ export class LabControls {
 
   async #runScenario(lever: Exclude<LabControl, SimpleControl>, ended: AbortSignal): Promise<void> {
     const signal = AbortSignal.any([ended, AbortSignal.timeout(SCENARIO_TIMEOUT_MS)]);
-    const tell = (step: LabMessage): void => this.#add({ ending: 'watching', sentences: [step] });
+    const tell = (step: Bilingual): void => this.#add({ ending: 'watching', sentences: [step] });
     // Wait first, because a scenario may skip days. A token that is not on record before such a skip could
     // never be recorded.
     await waitForAudits(this.#lab, signal);

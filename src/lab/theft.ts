@@ -19,12 +19,12 @@ import { shownResult, type RowAnswer } from '#verifier/documents/rows.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { headwords } from '#verifier/documents/output/table.js';
 import type { Laboratory } from './laboratory.js';
-import type { LabMessage } from './messages.js';
 import { answerTimeStampRequest } from './rfc3161/responder.js';
 import { stampedPdf } from './rfc3161/sample-pdf.js';
 import { waitForAudits, type SkipMonitor } from './skipped-time/time-skip.js';
+import type { Bilingual } from '#base/language.js';
 
-const wordOf = (answer: Shown<RowAnswer>): LabMessage => headwords[answer][1];
+const wordOf = (answer: Shown<RowAnswer>): Bilingual => headwords[answer][1];
 
 /** Has no timeout of its own. @throws the signal's reason, or Error if the TSA does not record its tokens */
 export async function stealKey(lab: Laboratory, { tell, signal }: SkipMonitor): Promise<Narration> {

@@ -4,10 +4,11 @@ import type { Span } from '#reporting/reports/core/format.js';
 import { addSpan, endSpansAt, subtractSpans } from '#reporting/reports/core/spans.js';
 import { min } from '#base/time/arithmetic.js';
 import { taiNs } from '#base/time/types.js';
+import { taiFromDate } from '#base/time/leap-table.js';
 import type { PastAuditMessage } from '#platform/wire/past-audits.js';
 import type { Period } from '../view/plot.js';
 import type { Lapses } from '../view/tsas/api.js';
-import { label, posixMs, taiOfMs } from './instants.js';
+import { label, posixMs } from './instants.js';
 
 const secondsOf = ({ from, to }: Span): number => Number(to - from) / 1e9;
 
@@ -23,13 +24,13 @@ export function findLapses(
   period: Period,
   areAll: boolean,
 ): { readonly lapses: Lapses | null; readonly secondsBefore: (audit: PastAuditMessage) => number } {
-  const to = taiNs(taiOfMs(period.to));
+  const to = taiFromDate(period.to);
   const leased: Span[] = [];
   // While its policy gives no lease, a device lacks none.
   const expected: Span[] = [];
   const [first] = audits;
   if (areAll && first !== undefined && first.sequence > 1 && first.lease > 0n)
-    addSpan(expected, { from: taiNs(taiOfMs(period.from) + first.lease), to });
+    addSpan(expected, { from: taiNs(taiFromDate(period.from) + first.lease), to });
   for (const { end, found, lease, recorded, verdict } of audits) {
     if (lease === 0n) endSpansAt(expected, recorded);
     else if (verdict === 'fail') endSpansAt(leased, recorded);

@@ -1,6 +1,6 @@
 /** The server side of the Log page: record search and inclusion proofs. Subscribers get only their own devices' records. */
 
-import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
+import { fetchCurrentStatus, fetchClients } from '#operations/cluster-client/answers.js';
 import { proveLeaf } from '#operations/auditor/evidence/leaf-proof.js';
 import { fetchFrozenTimes } from '#operations/operator/frozen-times.js';
 import { toBase64 } from '#base/base64.js';
@@ -30,7 +30,7 @@ import { catalogue, recordOf } from '../record-text.js';
 const PAGE = 25;
 
 async function readFilterOptions(connection: Connection): Promise<FilterOptions> {
-  const { clients } = (await connection.call('ListClients', {})).value;
+  const clients = await fetchClients(connection);
   const devices = clients
     .map(({ device, identity }) => ({ id: device, name: parseIdentity(identity).name }))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));

@@ -40,6 +40,7 @@ import {
 import { clusterComplianceSource, withDeviceNames } from '#operations/auditor/compliance-source.js';
 import { isBeforeFirstTime, missingSignatures } from '#operations/operator/orders/waiting.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
 
 async function fetchWaitingOrders({ connection }: ClusterAccess): Promise<readonly api.WaitingOrderView[]> {
   return (await connection.call('ListWaitingOrders', {})).value.orders.map((waiting) => {
@@ -102,9 +103,7 @@ async function fetchOpenIncidents(
   entries: readonly EntryWithTexts[],
 ): Promise<ReadonlyMap<number, api.Entry['incident']>> {
   const open = entries.filter(({ kind, closed }) => kind === 'incident' && closed === null);
-  const names = deviceNames(
-    open.length === 0 ? [] : (await connection.call('ListClients', {})).value.clients,
-  );
+  const names = deviceNames(open.length === 0 ? [] : await fetchClients(connection));
   const frozenTimes = open.length === 0 ? NO_FROZEN_TIMES : await fetchFrozenTimes(connection);
   const incidents = new Map<number, api.Entry['incident']>();
   for (const entry of open)

@@ -26,6 +26,7 @@ import type { ReportSource } from '#operations/auditor/reports/log.js';
 import { ownReport, requireSigned, type WantedReport } from '#operations/auditor/reports/own-reports.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
 
 const NOTICES = 20;
 
@@ -50,7 +51,7 @@ async function reportsFor(connected: ClusterAccess): Promise<readonly Report[]> 
 
 async function noticesFor({ connection }: ClusterAccess, subscriber: string, language: string) {
   const sent = (await connection.call('ListNotices', { subscriber, count: NOTICES + 1 })).value.notices;
-  const names = deviceNames((await connection.call('ListClients', {})).value.clients);
+  const names = deviceNames(await fetchClients(connection));
   const frozenTimes = await fetchFrozenTimes(connection);
   const notices: Notice[] = [];
   // The calls are sequential, because a node limits concurrent requests.

@@ -4,9 +4,10 @@ import type { Connection } from '#operations/cluster-client/connection.js';
 import type { RequestFields } from '../route.js';
 import type { Period } from '../view/plot.js';
 import { boundedSpan, DAY, MINUTE, type Window } from '../view/window.js';
-import { posixMs, taiOfMs } from './instants.js';
+import { posixMs } from './instants.js';
 import type { Survey } from '#operations/cluster-client/survey.js';
 import type { Answer } from '#operations/cluster-client/messages.js';
+import { taiFromDate } from '#base/time/leap-table.js';
 
 type TrendStep = Answer<'GetTrend'>['steps'][number];
 
@@ -44,8 +45,8 @@ export function gridOf(period: Period, grainMs: number): Grid {
   const wanted = (period.to - period.from) / MOST_POINTS;
   const stepMs = wanted > DAY / 4 ? DAY : Math.ceil(wanted / grainMs) * grainMs;
   const step = BigInt(stepMs) * NS_PER_MS;
-  const from = taiOfMs(period.from);
-  const to = taiOfMs(period.to);
+  const from = taiFromDate(period.from);
+  const to = taiFromDate(period.to);
   return { from: from - (from % step), to: to - (to % step) + step, step };
 }
 

@@ -11,10 +11,11 @@ import type { LabCluster } from '../lab-cluster.js';
 import { Laboratory } from '../laboratory.js';
 import { passLeapSecond } from './index.js';
 import { narrateLeapSecond } from '../watching/narration.js';
-import { joinMessages, type LabMessage } from '../messages.js';
+import { joinMessages } from '../messages.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { drillFailed, type Drill, type DrillContext } from '#operations/procedures/drills/entry.js';
+import type { Bilingual } from '#base/language.js';
 
 export async function leapSecondDrill({ connection }: ClusterAccess, withinMs: number): Promise<Drill> {
   const { nodes } = (await connection.call('GetStatus', {})).value;
@@ -48,7 +49,7 @@ function withLaboratory(work: (lab: Laboratory) => Promise<void>): Promise<void>
 
 async function runLeapSecond(lab: Laboratory, { note }: DrillContext, withinMs: number): Promise<void> {
   const signal = AbortSignal.timeout(withinMs);
-  const tell = ({ en }: LabMessage): void => note(en);
+  const tell = ({ en }: Bilingual): void => note(en);
   await lab.startNodes();
   await lab.startTsas();
   const passage = await passLeapSecond(lab, { tell, signal }).catch((error: unknown) => {

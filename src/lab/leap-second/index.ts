@@ -149,7 +149,7 @@ async function insertedBy(
   before: LabObservation,
   after: LabObservation,
 ): Promise<readonly string[]> {
-  const range = { start: recordsIn(before), end: recordsIn(after), limit: 256, newest: false };
+  const range = { start: recordsIn(before), end: recordsIn(after), limit: 256 };
   const found = await findRecords(openLog(cluster.operator), { filter: { type: 'leapCheck' }, ...range });
   return found.flatMap(({ leaf }) => {
     const check = recordAs('leapCheck', recordOf(leaf));

@@ -9,7 +9,8 @@ import {
   type SeenCertificate,
   type LabObservation,
 } from '../watching/observation.js';
-import { listOf, type LabMessage } from '../messages.js';
+import { listOf } from '../messages.js';
+import type { Bilingual } from '#base/language.js';
 
 /** Far above the uncertainty of a measurement, and far below one second. */
 const SLIP_MS = 250;
@@ -42,17 +43,17 @@ function slipMsOf({ before: { wrong: before }, after: { wrong: after } }: LeapPa
 }
 
 /** Empty if the leap second was handled correctly. */
-export const faultsOf = (passage: LeapPassage): readonly LabMessage[] => [
+export const faultsOf = (passage: LeapPassage): readonly Bilingual[] => [
   ...clockFaults(passage),
   ...certificateFaults(passage),
 ];
 
-function clockFaults(passage: LeapPassage): readonly LabMessage[] {
+function clockFaults(passage: LeapPassage): readonly Bilingual[] {
   const { before, after, leap, recorded } = passage;
-  const faults: LabMessage[] = [];
+  const faults: Bilingual[] = [];
   const check = (
     holds: (node: string, epoch: number) => boolean,
-    say: (nodes: LabMessage) => LabMessage,
+    say: (nodes: Bilingual) => Bilingual,
   ): void => {
     const others = answeringNodes(before).flatMap(({ name, epoch }) => (holds(name, epoch) ? [] : [name]));
     if (others.length > 0) faults.push(say(listOf(others)));
@@ -84,7 +85,7 @@ function clockFaults(passage: LeapPassage): readonly LabMessage[] {
   return faults;
 }
 
-function certificateFaults({ certificates, table, leap }: LeapPassage): readonly LabMessage[] {
+function certificateFaults({ certificates, table, leap }: LeapPassage): readonly Bilingual[] {
   return certificates.flatMap(({ sequence, dated, taiMinusUtc }) => {
     if (taiMinusUtc === null)
       return { en: `Certificate ${sequence} does not verify.`, ja: `証明書 ${sequence} は検証できません。` };

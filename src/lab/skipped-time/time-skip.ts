@@ -5,14 +5,15 @@ import { detailsOf } from '#operations/operator/submit-order.js';
 import { leapListOf, type LeapTable } from '#base/time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { Laboratory } from '../laboratory.js';
-import { listOf, type LabMessage } from '../messages.js';
+import { listOf } from '../messages.js';
 import { allRunning, heldClocks, type LabObservation } from '../watching/observation.js';
+import type { Bilingual } from '#base/language.js';
 
 const POLL_INTERVAL_MS = 250;
 
 export interface SkipMonitor {
   /** Called after each completed step. */
-  readonly tell: (step: LabMessage) => void;
+  readonly tell: (step: Bilingual) => void;
   readonly signal: AbortSignal;
 }
 
@@ -65,7 +66,7 @@ export async function waitForArrival(
   return arrived;
 }
 
-function released(nodes: readonly string[]): LabMessage {
+function released(nodes: readonly string[]): Bilingual {
   const { en, ja } = listOf(nodes);
   return {
     en: `No clock follows a jump by itself, so the administrator released those of ${en}.`,

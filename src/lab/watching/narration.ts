@@ -24,14 +24,15 @@ import {
   type DecidedAudit,
   type LabObservation,
 } from './observation.js';
-import { listOf, type LabMessage } from '../messages.js';
+import { listOf } from '../messages.js';
+import type { Bilingual } from '#base/language.js';
 
 export type SimpleControl = Exclude<LabControl, 'leap-second' | 'end-month' | 'skip-days' | 'steal-key'>;
 
 interface NarrationScript {
-  readonly deed: LabMessage;
+  readonly deed: Bilingual;
   /** Returns null until the effect is observed. */
-  readonly effect: (before: LabObservation, now: LabObservation) => LabMessage | null;
+  readonly effect: (before: LabObservation, now: LabObservation) => Bilingual | null;
 }
 
 const [ONE, OTHER] = CUT_LINK;
@@ -41,7 +42,7 @@ const hearEachOther = (observation: LabObservation): readonly (boolean | undefin
   answerOf(observation, OTHER)?.hears.includes(ONE),
 ];
 
-function leadership(before: LabObservation, now: LabObservation): LabMessage | null {
+function leadership(before: LabObservation, now: LabObservation): Bilingual | null {
   const leader = leaderIn(now);
   if (leader === null) return null;
   const { en, ja } = siteNameOf(leader);
@@ -55,7 +56,7 @@ export const signedMs = (decided: DecidedAudit): string => {
   return `${ms < 0 ? '−' : ms > 0 ? '+' : ''}${Math.abs(ms)} ms`;
 };
 
-function ownClock(before: LabObservation, now: LabObservation): LabMessage | null {
+function ownClock(before: LabObservation, now: LabObservation): Bilingual | null {
   const decided = decidedSince(before.wrong, now.wrong);
   if (decided === null || decided.passed !== now.wrong.mayIssue) return null;
   const off = signedMs(decided);
@@ -70,12 +71,12 @@ function ownClock(before: LabObservation, now: LabObservation): LabMessage | nul
       };
 }
 
-const BACK: LabMessage = {
+const BACK: Bilingual = {
   en: 'That is the time which the clocks had kept, so they serve again without a release.',
   ja: '時計が保持していた時刻と一致するため、解除しなくても時刻の提供が再開されました。',
 };
 
-function holdover(_before: LabObservation, now: LabObservation): LabMessage | null {
+function holdover(_before: LabObservation, now: LabObservation): Bilingual | null {
   if (!allRunning(now, ({ holdoverLeft }) => holdoverLeft !== null)) return null;
   const minutes = Math.min(
     ...answeringNodes(now).map(({ holdoverLeft }) => Number((holdoverLeft ?? 0n) / MINUTE)),
@@ -86,7 +87,7 @@ function holdover(_before: LabObservation, now: LabObservation): LabMessage | nu
   };
 }
 
-function jump(before: LabObservation, now: LabObservation): LabMessage | null {
+function jump(before: LabObservation, now: LabObservation): Bilingual | null {
   if (heldClocks(before).length > 0) return allRunning(now, ({ clock }) => clock === 'serving') ? BACK : null;
   if (!allRunning(now, ({ name, epoch }) => epoch > (answerOf(before, name)?.epoch ?? epoch))) return null;
   const { en, ja } = listOf(answeringNodes(now).map(({ name }) => name));
@@ -190,7 +191,7 @@ export interface Trail {
   readonly lever: SimpleControl;
   readonly before: LabObservation;
   /** The first observation that showed the control's effect. */
-  readonly effect: { readonly sight: LabObservation; readonly words: LabMessage } | null;
+  readonly effect: { readonly sight: LabObservation; readonly words: Bilingual } | null;
   readonly now: LabObservation;
   /** The longest interval between two certificates of the honest TSA. */
   readonly longestPauseMs: number;
@@ -229,7 +230,7 @@ export function narrate(trail: Trail): Narration {
 const isSplit = ({ positions }: LabObservation): boolean => positions.isNodeStopped && positions.isLinkCut;
 
 /** Why no certificate will be issued until another control is used; null while a TSA may still issue. */
-export function obstacleIn(observation: LabObservation): LabMessage | null {
+export function obstacleIn(observation: LabObservation): Bilingual | null {
   if (observation.honest.mayIssue) return null;
   // A laboratory that is starting has no node yet either.
   if (isClusterStopped(observation) && observation.honest.certificates > 0)
@@ -259,7 +260,7 @@ export function obstacleIn(observation: LabObservation): LabMessage | null {
 }
 
 /** Null until a certificate was measured after the effect. */
-function aftermath(trail: Trail, effect: LabObservation): readonly LabMessage[] | null {
+function aftermath(trail: Trail, effect: LabObservation): readonly Bilingual[] | null {
   const { lever, before, now } = trail;
   const certificate = certificateSince(effect, now.honest);
   if (certificate === null || !now.honest.mayIssue) return null;
@@ -288,7 +289,7 @@ function aftermath(trail: Trail, effect: LabObservation): readonly LabMessage[] 
 }
 
 /** Names the leader and its followers; null if they are not a majority. */
-function majorityIn(observation: LabObservation): LabMessage | null {
+function majorityIn(observation: LabObservation): Bilingual | null {
   const leader = leaderIn(observation);
   const led = answeringNodes(observation).filter(
     (node) => node.leader === leader && (node.name === leader || node.hears.includes(node.leader)),
@@ -301,7 +302,7 @@ function majorityIn(observation: LabObservation): LabMessage | null {
   };
 }
 
-function belief({ positions }: LabObservation, decided: DecidedAudit): LabMessage {
+function belief({ positions }: LabObservation, decided: DecidedAudit): Bilingual {
   const off = signedMs(decided);
   return positions.isReferenceMoved
     ? {
@@ -341,7 +342,7 @@ export function narrateLeapSecond(passage: LeapPassage): Narration {
   return { ending: passage.after.positions.isReferenceMoved ? 'misled' : 'goesOn', sentences };
 }
 
-const readAt = (place: LabMessage, label: string): LabMessage => ({
+const readAt = (place: Bilingual, label: string): Bilingual => ({
   en: `${place.en}’s clock read ${label}.`,
   ja: `${place.ja}の時計は ${label} を示しました。`,
 });

@@ -1,6 +1,6 @@
 /** Reads the data for the table of compliance with the accreditation criteria. A running cluster and a copied data directory give the same data. */
 
-import { fetchCurrentStatus } from '../cluster-client/answers.js';
+import { fetchCurrentStatus, fetchClients } from '../cluster-client/answers.js';
 import type { ExportSource } from './export/write.js';
 import { withPublishedPolicy } from './published-policy.js';
 import { hexOf } from '#base/bytes.js';
@@ -38,7 +38,7 @@ export const withDeviceNames = (text: string, names: ComplianceSource['deviceNam
 
 export async function clusterComplianceSource(connection: Connection): Promise<ComplianceSource> {
   const log = openLog(connection);
-  const { clients } = (await connection.call('ListClients', {})).value;
+  const clients = await fetchClients(connection);
   const facts = await withPublishedPolicy(await fetchFacts(connection, clients), (hash) =>
     withinRate(() => fetchDocument(connection, hash)),
   );

@@ -2,18 +2,13 @@
 
 import { recordOf } from '#evidence/log/audit-records.js';
 import { ClockOutages } from '#reporting/history/clock-outages.js';
-import { timeAt, type Log } from '../cluster-client/log/log.js';
-
-interface Leaf {
-  readonly index: number;
-  readonly leaf: Uint8Array;
-}
+import { timeAt, type Log, type IndexedLeaf } from '../cluster-client/log/log.js';
 
 /** Takes consecutive records, from any place in the log. The records that show an outage bear its frozen time themselves. */
 export class FrozenTimeFinder {
   readonly #outages = new ClockOutages();
 
-  add({ index, leaf }: Leaf): void {
+  add({ index, leaf }: IndexedLeaf): void {
     this.#outages.add(index, recordOf(leaf) ?? new Map());
   }
 
@@ -25,7 +20,7 @@ export class FrozenTimeFinder {
 /** Reads only the part of a stored log that has the times of these records. @param shown in the order of the log */
 export async function readFrozenTimes(
   log: Log,
-  shown: readonly Pick<Leaf, 'index'>[],
+  shown: readonly Pick<IndexedLeaf, 'index'>[],
 ): Promise<ReadonlySet<bigint>> {
   const [first] = shown;
   const last = shown.at(-1);

@@ -4,12 +4,12 @@ import { createHash } from 'node:crypto';
 import type { RpcError } from '#platform/wire/rpc-error.js';
 import { present } from '#platform/wire/fields.js';
 import type { AuditPolicyMessage } from '#platform/wire/messages.js';
-import type { Connection, ClusterAccess } from './connection.js';
+import type { Connection } from './connection.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { CliError, exitCodes } from './errors.js';
 import type { Client, Status } from './messages.js';
 import { protoNameOf } from './decode.js';
-import type { Issuer } from '#evidence/doubts/key-history.js';
+import type { Genesis } from '#evidence/genesis.js';
 
 /** The SHA-256 of a public key, as `openssl pkey -pubin -outform DER | sha256sum` prints it. */
 export const fingerprintOf = (spki: Uint8Array): string => createHash('sha256').update(spki).digest('hex');
@@ -62,14 +62,9 @@ export function auditPolicyOf(listed: Client['policy']): AuditPolicyMessage {
   };
 }
 
-/** @param device a device id, or empty for all; resolve typed names with `lookUpDevice` first */
-export async function fetchClients(
-  { connection }: ClusterAccess,
-  device: string,
-): Promise<readonly Client[]> {
-  const { value } = await connection.call('ListClients', { device });
-  return value.clients;
-}
+/** All devices that the caller may see. */
+export const fetchClients = async (connection: Connection): Promise<readonly Client[]> =>
+  (await connection.call('ListClients', { device: '' })).value.clients;
 
 /** Fails with an explanation if the cluster's state machine is too old to read the order. */
 export async function requireVersion(connection: Connection, order: Order): Promise<void> {
@@ -86,12 +81,12 @@ export async function requireVersion(connection: Connection, order: Order): Prom
   );
 }
 
-/** The members in the genesis, whose issuing keys appear in no record. */
-export async function fetchGenesisMembers(connection: Connection): Promise<readonly Issuer[]> {
+/** The genesis as a node gives it. Evidence that must not rest on the node's word needs the user's own genesis file. */
+export async function fetchGenesis(connection: Connection): Promise<Genesis> {
   const { verifyGenesis } = await import('#evidence/genesis.js');
   const { nodeVerifier } = await import('#base/crypto.js');
   const { value } = await connection.call('GetGenesis', {});
-  return verifyGenesis(value.genesis, nodeVerifier).genesis.members;
+  return verifyGenesis(value.genesis, nodeVerifier).genesis;
 }
 
 /** Explains why the leader's answer is missing, and what to do; null if `view` is the leader's, or there is no leader. */

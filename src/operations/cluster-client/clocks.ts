@@ -2,6 +2,7 @@
 
 import { beginningOf, monthAt } from '#base/time/month.js';
 import { NS_PER_S } from '#base/time/types.js';
+import { max } from '#base/time/arithmetic.js';
 import type { ClusterAccess } from './connection.js';
 import type { NodeAnswer } from './answers.js';
 import { servesTime } from './survey.js';
@@ -27,10 +28,7 @@ export async function fetchLeapStatus(connected: ClusterAccess): Promise<readonl
 /** How far the served time may be from the true time, which `taaStop` limits; null while the clock does not know the time. */
 export function boundOf({ now }: Pick<Clock, 'now'>): bigint | null {
   if (now === null || now.bestTaiNs === 0n) return null;
-  const best = now.bestTaiNs;
-  const below = best - now.earliestTaiNs;
-  const above = now.latestTaiNs - best;
-  return below > above ? below : above;
+  return max(now.bestTaiNs - now.earliestTaiNs, now.latestTaiNs - now.bestTaiNs);
 }
 
 /** Whether the clock serves no time, and will not return by itself. A node does not tell this to a subscriber. */

@@ -4,6 +4,7 @@ import type { ClusterAccess } from './connection.js';
 import { usageError, notFoundError } from './errors.js';
 import type { Client } from './messages.js';
 import { nullIfNotFound } from './refusals.js';
+import { fetchClients } from './answers.js';
 import { normaliseName } from '#platform/files/device-list.js';
 
 type Named = Pick<Client, 'device' | 'identity'>;
@@ -50,8 +51,7 @@ export async function lookUpDevice({ connection }: ClusterAccess, text: string):
   const named = await connection.call('ListClients', { device: normaliseName(text) }).catch(nullIfNotFound);
   const [found, ...others] = named?.value.clients ?? [];
   if (found !== undefined && others.length === 0) return found;
-  const { value } = await connection.call('ListClients', { device: '' });
-  return selectDevice(value.clients, text);
+  return selectDevice(await fetchClients(connection), text);
 }
 
 /** What people call a device: the last part of taa://<cluster>/client/<name>. */

@@ -11,6 +11,7 @@ import { SURVEY_TIMEOUT_MS, type Survey } from './survey.js';
 import { conditionFactsIn } from './device-condition.js';
 import { nameOf } from './device-lookup.js';
 import type { Client } from './messages.js';
+import { fetchClients } from './answers.js';
 
 type Present = Pick<Survey, 'now' | 'isTimeKnown' | 'isCurrent' | 'isImpaired'>;
 
@@ -63,18 +64,11 @@ export function deviceOf(client: Client, present: Present, isConnected = client.
   };
 }
 
-/**
- * Lists devices at the most up-to-date node.
- * @param device a device id, or empty for all
- */
-export async function listClients(
-  connection: Connection,
-  { bestNode }: Survey,
-  device = '',
-): Promise<readonly Client[]> {
+/** Lists the devices at the most up-to-date node. */
+export function listClients(connection: Connection, { bestNode }: Survey): Promise<readonly Client[]> {
   // A call that was in flight during the survey may have changed the preferred node since.
   connection.preferNode(bestNode);
-  return (await connection.call('ListClients', { device })).value.clients;
+  return fetchClients(connection);
 }
 
 /** The states of these devices. Each node knows only its own sessions, so all are asked before a device is called silent. */

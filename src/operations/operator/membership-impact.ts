@@ -1,7 +1,5 @@
 /** Predicts the effects of a membership order before it is signed: which members must be running, and which failures the cluster then tolerates. */
 
-import { nodeVerifier } from '#base/crypto.js';
-import { verifyGenesis } from '#evidence/genesis.js';
 import type { MembershipOrder } from '#evidence/members/membership-orders.js';
 import {
   canPublish,
@@ -12,10 +10,11 @@ import {
   votersOf,
   type Membership,
 } from '#evidence/members/membership.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { membersOf } from '../cluster-client/checkpoint-members.js';
 import { openLog } from '../cluster-client/log/open-log.js';
+import { nullIfRpcError } from '../cluster-client/refusals.js';
+import { fetchGenesis } from '../cluster-client/answers.js';
 
 export interface MembershipChange {
   readonly before: Membership;
@@ -27,7 +26,8 @@ export async function predictMembershipChange(
   connection: Connection,
   order: MembershipOrder,
 ): Promise<MembershipChange | null> {
-  const before = await fetchMembership(connection);
+  // A failed call must not prevent the order.
+  const before = await fetchMembership(connection).catch(nullIfRpcError);
   const change = before === null ? null : changeMembership(before, order);
   return before === null || change?.ok !== true ? null : { before, after: change.membership };
 }
@@ -55,18 +55,10 @@ export function missingToAttest(
     .join(' or ');
 }
 
-/**
- * The membership of the newest checkpoint (an order is refused until a checkpoint attests the last change). Null if it cannot be determined
- * now, which must not prevent an order.
- */
+/** The membership of the newest checkpoint (an order is refused until a checkpoint attests the last change). Null if it cannot be followed. */
 async function fetchMembership(connection: Connection): Promise<Membership | null> {
-  try {
-    const { value } = await connection.call('GetGenesis', {});
-    const { members, note } = await openLog(connection).checkpoint();
-    const followed = membersOf(verifyGenesis(value.genesis, nodeVerifier).genesis, members, note);
-    return followed.ok ? followed.membership : null;
-  } catch (error) {
-    if (error instanceof RpcError) return null;
-    throw error;
-  }
+  const genesis = await fetchGenesis(connection);
+  const { members, note } = await openLog(connection).checkpoint();
+  const followed = membersOf(genesis, members, note);
+  return followed.ok ? followed.membership : null;
 }

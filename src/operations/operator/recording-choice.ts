@@ -48,7 +48,7 @@ export async function chooseRecording(
   isWanted: boolean | undefined,
 ): Promise<RecordingChoice> {
   if (isWanted === true) return { recording: keys, ordinary: [] };
-  const clients = await fetchClients(connected, '');
+  const clients = await fetchClients(connected.connection);
   const undecided = keys.filter((key) => !clients.some((other) => isRecordingKey(other, key)));
   const hasRecorded = client !== undefined && hasEverRecorded(client);
   // A TSA that is audited by token has no choice, whatever the subscriber's other TSAs do.

@@ -10,11 +10,11 @@ import { fileKinds } from '#platform/files/named-file.js';
 import { readFileOf } from './trust.js';
 import { usageError } from '../cluster-client/errors.js';
 import type { Order } from '#state-machine/orders/index.js';
-import type { Details } from './submit-order.js';
 import { fetchClients } from '../cluster-client/answers.js';
 import { lookUpDevice } from '../cluster-client/device-lookup.js';
 import { unitCertificatesIn } from '#platform/files/unit-certificates.js';
 import { certificateRequestIn, type CertificateRequest } from './enrolment/certificate-request.js';
+import type { Details } from './submit-order.js';
 import { COMMENTED_OUT, isCommentedOut } from '#platform/pki/foreign-files.js';
 import { subjectOf } from '#platform/files/certificate-chain.js';
 
@@ -71,7 +71,7 @@ export async function requireOwnRequest(
 ): Promise<void> {
   if (request === null) return;
   const { subscriber } = await lookUpDevice(connected, device);
-  const ownKeys = (await fetchClients(connected, '')).flatMap((client) =>
+  const ownKeys = (await fetchClients(connected.connection)).flatMap((client) =>
     client.subscriber === subscriber ? client.keys : [],
   );
   if (ownKeys.some(({ spki, suspended }) => !suspended && equalBytes(spki, request.spki))) return;

@@ -44,6 +44,7 @@ import { removeWithdrawnFiles, type ConsentSource, type Withdrawals } from './wi
 import type { PossiblyOld } from '../cluster-client/possibly-old.js';
 import { openLog } from '../cluster-client/log/open-log.js';
 import type { Client } from '../cluster-client/messages.js';
+import { fetchClients } from '../cluster-client/answers.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayReplaceEvidence } from '#evidence/doubts/replacement.js';
 import { explainRefusal } from '#evidence/messages/render.js';
@@ -105,7 +106,7 @@ export async function coverageSourceOf(
     closed: await fetchClosing(connection),
     choices: await coverageChoices(log),
     assemble: await evidenceAssembler(log, (device) => fetchDoubtsFile(connection, device)),
-    clients: (await connection.call('ListClients', { device: '' })).value.clients,
+    clients: await fetchClients(connection),
   };
 }
 

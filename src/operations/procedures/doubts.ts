@@ -6,8 +6,6 @@ import {
   isEmptyHistory,
   type ClockHistory,
 } from '#evidence/doubts/earlier-versions/clock-history.js';
-import { nodeVerifier } from '#base/crypto.js';
-import { verifyGenesis } from '#evidence/genesis.js';
 import { periodToConfirm, withoutProposed } from '#evidence/doubts/proposals.js';
 import { hasFeature } from '#evidence/features.js';
 import { AWAITS_REVIEW, LACKS_CLOCK_HISTORY } from '#platform/wire/doubts.js';
@@ -16,7 +14,7 @@ import { type Doubt, doubtBody, type DoubtPeriod } from '#evidence/doubts/doubt.
 import type { ClusterAccess, Connection } from '../cluster-client/connection.js';
 import { type CliError, usageError, notFoundError } from '../cluster-client/errors.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS, periodText } from '../operator/orders/doubt-changes.js';
-import { fetchCurrentStatus, requireVersion, fetchGenesisMembers } from '../cluster-client/answers.js';
+import { fetchCurrentStatus, requireVersion, fetchGenesis } from '../cluster-client/answers.js';
 import type { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
 import { listDoubts } from '../cluster-client/doubts.js';
 import { openLog } from '../cluster-client/log/open-log.js';
@@ -41,8 +39,8 @@ export async function fetchDoubtsInLog(
   const { doubtsFromLog } = await import('../auditor/evidence/doubts-from-log.js');
   const log = openLog(connection);
   const size = await log.size();
-  const first = await fetchGenesisMembers(connection);
-  return { found: await doubtsFromLog(scanning(log, WHOLE_LOG, onScan), size, first), size };
+  const { members } = await fetchGenesis(connection);
+  return { found: await doubtsFromLog(scanning(log, WHOLE_LOG, onScan), size, members), size };
 }
 
 export interface DoubtListing {
@@ -221,8 +219,7 @@ export async function prepareEntering(
   await requireVersion(connection, { command: 'enterDoubts', doubts: [], logSize: null });
   const { found, size } = await fetchDoubtsInLog(connection, onScan);
   const { missingClockHistory } = await import('./clock-history.js');
-  const file = (await connection.call('GetGenesis', {})).value.genesis;
-  const { genesis } = verifyGenesis(file, nodeVerifier);
+  const genesis = await fetchGenesis(connection);
   return orderToEnter(found, size, await missingClockHistory(openLog(connection), found, genesis));
 }
 

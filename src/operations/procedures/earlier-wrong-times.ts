@@ -6,21 +6,21 @@
 import { bodyOf } from '../auditor/evidence/doubts-from-log.js';
 import { scanning, WHOLE_LOG } from '../auditor/scanning.js';
 import { fieldsOf } from '#state-machine/records/index.js';
-import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { sha256 } from '#base/crypto.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { listDoubts } from '../cluster-client/doubts.js';
 import type { Log } from '../cluster-client/log/log.js';
 import { openLog } from '../cluster-client/log/open-log.js';
+import { fetchClients, fetchGenesis } from '../cluster-client/answers.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
 import { concernsDevice, covers, intersects, type Doubt } from '#evidence/doubts/doubt.js';
 import { runsAfter } from '#evidence/doubts/failure-runs.js';
 import type { ClusterOrigin, UnitClock } from '#evidence/doubts/written-times.js';
 import { firstVersionWith, introducesFeature, type Feature } from '#evidence/features.js';
-import { verifyGenesis } from '#evidence/genesis.js';
 import { unitCertificatesIn } from '#evidence/moment/units.js';
 import { timesOfEarlierReports } from './earlier-reports.js';
-import { recordsAt, recordsOf, withFields, type AuditRow, type NumberedRecord } from './past-records.js';
+import { recordsAt, recordsOf, withFields, type NumberedRecord, type AuditRow } from './past-records.js';
 
 export interface EarlierWrongTimes {
   readonly device: string;
@@ -37,17 +37,13 @@ export type ByAuditMethod<T> = Readonly<Record<'byToken' | 'withLease', readonly
 export async function fetchEarlierWrongTimes(
   connection: Connection,
 ): Promise<ByAuditMethod<EarlierWrongTimes>> {
-  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const clients = await fetchClients(connection);
   const idsOf = (byToken: boolean) =>
     clients.filter(({ tokenAudit }) => (tokenAudit !== null) === byToken).map(({ device }) => device);
-  const file = (await connection.call('GetGenesis', {})).value.genesis;
+  const genesis = await fetchGenesis(connection);
   const { doubts = [], proposed = [] } = (await listDoubts(connection)) ?? {};
-  return earlierWrongTimes(
-    openLog(connection),
-    { byToken: idsOf(true), withLease: idsOf(false) },
-    verifyGenesis(file, nodeVerifier).genesis,
-    [...doubts, ...proposed],
-  );
+  const devices = { byToken: idsOf(true), withLease: idsOf(false) };
+  return earlierWrongTimes(openLog(connection), devices, genesis, [...doubts, ...proposed]);
 }
 
 /** @returns the periods that no known doubt accounts for; none unless the log was raised to a version with new rules for them */

@@ -15,6 +15,7 @@ import type { RecordType } from '#state-machine/records.js';
 import { usageError } from '../cluster-client/errors.js';
 import { findRecords } from '../cluster-client/log/log.js';
 import { openLog } from '../cluster-client/log/open-log.js';
+import { fetchClients } from '../cluster-client/answers.js';
 import { fetchDoubtsInLog } from './doubts.js';
 import { certificatesInDoubt } from '../auditor/evidence/certificates-in-doubt.js';
 import { scanning, WHOLE_LOG } from '../auditor/scanning.js';
@@ -70,7 +71,7 @@ async function devicesOf(
   cause: CauseRecord | null,
 ): Promise<readonly string[] | null> {
   if (cause !== null || subscribers.length === 0 || subscribers.includes(EVERYBODY)) return null;
-  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const clients = await fetchClients(connection);
   return clients.filter(({ subscriber }) => subscribers.includes(subscriber)).map(({ device }) => device);
 }
 

@@ -22,8 +22,9 @@ import { CliError, exitCodes, usageError } from '../cluster-client/errors.js';
 import {
   fetchCurrentStatus,
   fingerprintOf,
-  fetchGenesisMembers,
   requireVersion,
+  fetchClients,
+  fetchGenesis,
 } from '../cluster-client/answers.js';
 import { nullIfRpcError } from '../cluster-client/refusals.js';
 import { fetchUnits } from '../operator/units.js';
@@ -127,7 +128,7 @@ async function resolveKey(connected: ClusterAccess, given: string): Promise<Give
   if (!/^[0-9a-f]{8,64}$/.test(digits))
     throw usageError(`${given} is neither a file nor the first 8 digits or more of a SHA-256`);
   const { connection } = connected;
-  const clients = (await connection.call('ListClients', { device: '' })).value.clients;
+  const clients = await fetchClients(connection);
   const people = (await connection.call('ListPeople', {})).value.people;
   const known = [
     ...clients.flatMap(({ keys }) => keys),
@@ -177,7 +178,7 @@ async function readKeyFromFile(file: string): Promise<GivenKey> {
 
 async function holdersOf(connected: ClusterAccess, spki: Uint8Array): Promise<KeyHolders> {
   const { connection } = connected;
-  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const clients = await fetchClients(connection);
   const { people } = (await connection.call('ListPeople', {})).value;
   const isIt = (key: { readonly spki: Uint8Array }): boolean => equalBytes(key.spki, spki);
   const { readUnitCertificate } = await import('#evidence/time-stamp-token.js');
@@ -213,7 +214,7 @@ async function usesOf(
   const found = await keyUsesFromLog(
     log,
     await log.size(),
-    await fetchGenesisMembers(connection),
+    (await fetchGenesis(connection)).members,
     spki,
   ).catch(nullIfRpcError);
   const { units, node, retired } = found ?? { units: holders.units, node: null, retired: null };
@@ -410,7 +411,7 @@ export async function findingsOf(
   const { openLog } = await import('../cluster-client/log/open-log.js');
   const log = openLog(connection);
   const found = await (async () =>
-    doubtsFromLog(log, await log.size(), await fetchGenesisMembers(connection)))().catch(nullIfRpcError);
+    doubtsFromLog(log, await log.size(), (await fetchGenesis(connection)).members))().catch(nullIfRpcError);
   if (found === null) return null;
   const doubts = found.doubts().filter(({ key }) => key !== null && hexOf(key) === fingerprintOf(spki));
   const unpublished =

@@ -38,22 +38,15 @@ type EndMessage =
   | { readonly kind: 'certified'; readonly leaf: number; readonly recorded: TaiNs }
   | { readonly kind: 'voided'; readonly leaf: number; readonly recorded: TaiNs; readonly reason: string };
 
-export interface PastAuditsMessage {
-  readonly audits: readonly PastAuditMessage[];
-  /** Null: there is no further page. */
-  readonly next: number | null;
-  readonly size: number;
-}
-
 const verdictNumbers: Readonly<Record<StatementVerdict, number>> = { pass: 1, fail: 2, inconclusive: 3 };
 
 /**
  * Encodes a ListAuditsResponse.
- * @param find calls `found` for each audit, and returns where the next page begins
+ * @param find calls `found` for each audit, and returns where the next page begins, or null after the last page
  */
 export function encodePastAudits(
   size: number,
-  find: (found: (audit: PastAuditMessage) => void) => PastAuditsMessage['next'],
+  find: (found: (audit: PastAuditMessage) => void) => number | null,
 ): Uint8Array {
   const writer = new MessageWriter();
   const policyFields = new PolicyFieldsWriter();

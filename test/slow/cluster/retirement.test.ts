@@ -83,7 +83,7 @@ async function switchOff(...names: Name[]): Promise<void> {
 
 async function passes(...names: Name[]): Promise<void> {
   const certified = async (): Promise<readonly number[]> =>
-    (await fetchClients(cluster.access, ''))
+    (await fetchClients(cluster.access.connection))
       .filter((client) => names.some((name) => name === nameOf(client)))
       .map(({ certifiedSequence }) => Number(certifiedSequence));
   const before = await cluster.retry(certified);

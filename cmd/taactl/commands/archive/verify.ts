@@ -38,8 +38,7 @@ import {
   target,
   type TargetFlags,
 } from './shared.js';
-
-type Fields = readonly (readonly [name: string, value: string])[];
+import type { Fields } from '#operations/operator/orders/text.js';
 
 interface Outcome {
   readonly findings: readonly AuditFinding[];

@@ -5,6 +5,7 @@ import type { AuditReport } from '#operations/auditor/audit-report.js';
 import { posixLabel } from '#base/calendar.js';
 import { safeText } from '#base/safe-text.js';
 import { optionalString } from '../../../shared/options.js';
+import type { Fields } from '#operations/operator/orders/text.js';
 
 export const tsaRootsOption = optionalString(
   'root certificates of outside time-stamp services; verifies the anchors',
@@ -12,8 +13,6 @@ export const tsaRootsOption = optionalString(
 
 /** How many lines of each kind the table shows. The JSON output has all. */
 const MAX_LINES = 10;
-
-type Rows = readonly (readonly [string, string])[];
 
 const coverageText = ({ anchor, isLate }: Coverage): string =>
   `existed at ${posixLabel(anchor.time)}, says "${safeText(anchor.signer)}" (leaf ${anchor.leaf})${isLate ? '; LATE by more than two days: ask why, since a rewritten log can be stamped again' : ''}`;
@@ -37,7 +36,7 @@ export function describeAnchors(
   if (found === null) {
     const count = report.records.anchors.length;
     const why = roots === null ? 'give --tsa-roots FILE' : 'the log must be intact first';
-    const rows: Rows = count === 0 ? [] : [['anchors', `${count}, not verified: ${why}`]];
+    const rows: Fields = count === 0 ? [] : [['anchors', `${count}, not verified: ${why}`]];
     return { rows, document: {} };
   }
   const anchors = {
@@ -52,7 +51,7 @@ export function describeAnchors(
   return { rows: anchorRows(found, report.head.size), document: { anchors } };
 }
 
-function anchorRows({ coverage, unverified, contradicted }: AnchorReport, size: number): Rows {
+function anchorRows({ coverage, unverified, contradicted }: AnchorReport, size: number): Fields {
   const late = coverage.filter(({ isLate }) => isLate);
   const shown = new Set([...late.slice(0, MAX_LINES), ...coverage.slice(-MAX_LINES)]);
   const covered = coverage.at(-1)?.anchor.tree.size ?? 0;

@@ -57,6 +57,7 @@ import {
   notFoundError,
 } from '#operations/cluster-client/errors.js';
 import type { Log } from '#operations/cluster-client/log/log.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
 import { utc } from '#operations/operator/time-text.js';
 import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
 import { proveLeaf } from '#operations/auditor/evidence/leaf-proof.js';
@@ -142,7 +143,7 @@ const namesOf = (devices: readonly { readonly device: string; readonly identity:
   devices.map((each) => ({ id: each.device, name: nameOf(each) || each.device }));
 
 const fetchNames = async (connection: Connection): Promise<DeviceNames> =>
-  namesOf((await connection.call('ListClients', { device: '' })).value.clients);
+  namesOf(await fetchClients(connection));
 
 /** The log of a running node or, with --data-dir, of a copied data directory. */
 export async function withLog<T>(

@@ -30,6 +30,7 @@ import { readMomentQuery, type Asked, type FromLog, type JudgedMoment } from '#e
 import { judgeFetchedMoment } from '#evidence/proof/fetched-moment.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { closingJson } from '#operations/operator/closing-text.js';
+import type { Fields } from '#operations/operator/orders/text.js';
 import { overallResult } from '#verifier/documents/rows.js';
 import { describeVerdict } from '#verifier/documents/output/verdict-words.js';
 import type { Json } from '../../../shared/output/output.js';
@@ -49,7 +50,6 @@ import {
   momentJson,
   printAnswer,
   type AnswerFlags,
-  type Fields,
   type TerminalAnswer,
 } from './moment-text.js';
 

@@ -28,11 +28,12 @@ import { decodeProofFile } from '#evidence/proof/file.js';
 import { tokenListIn } from '#evidence/token-lists.js';
 import { jsonOf } from '../../cli/answers.js';
 import { isBracket, withFormatErrors, readEvidenceFile, decodeAuditCertificate } from './files.js';
-import { auditText, detail, doubtJson, lineFields, type Fields } from './moment-text.js';
+import { auditText, detail, doubtJson, lineFields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
 import { commonOf } from '#state-machine/records/index.js';
 import { subjectOf } from '#platform/files/certificate-chain.js';
 import { closingJson } from '#operations/operator/closing-text.js';
+import type { Fields } from '#operations/operator/orders/text.js';
 
 interface Contents {
   readonly document: Readonly<Record<string, Json>>;

@@ -36,8 +36,7 @@ import { wrapProse } from '../../../shared/output/prose.js';
 import { formatNs } from '#base/time/duration-text.js';
 import { subjectOf } from '#platform/files/certificate-chain.js';
 import { closingJson } from '#operations/operator/closing-text.js';
-
-export type Fields = readonly (readonly [name: string, value: string])[];
+import type { Fields } from '#operations/operator/orders/text.js';
 
 /** Pages keep a number and its unit together with a no-break space, which grep would not find. */
 const plain = (text: string): string => safeText(text).replaceAll('\u00a0', ' ');

@@ -16,6 +16,7 @@ import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { readToken } from '#evidence/time-stamp-token.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
+import type { Fields } from '#operations/operator/orders/text.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { exceedsHexLimit, HEX_LIMIT } from '#verifier/documents/limits.js';
 import { namesakeFinder } from '#verifier/documents/names.js';
@@ -49,7 +50,7 @@ import {
 import { fileLines, setAsideLine } from './details.js';
 import { anchorsOf } from './files.js';
 import { collectFiles, refuseUnreadable, type GivenFile } from './given-files.js';
-import { lineFields, type Fields } from './moment-text.js';
+import { lineFields } from './moment-text.js';
 import { parsePdfFlags, writePdf, type PdfRequest } from './pdf.js';
 import { describePrinted, printedJson, readPrintedInput, type PrintedInput } from './printed.js';
 import { chooseGenesis } from './trusted-genesis.js';

@@ -123,7 +123,7 @@ async function planOf(flags: EnrolFlags, session: Session, cluster: ClusterAcces
   if (flags.plainClock) checkPlainClock(flags, applicant);
   const key = requireFingerprint(applicant, flags);
   const identity = formatIdentity(applicant.identity);
-  const known = (await fetchClients(cluster, '')).find((client) => client.identity === identity);
+  const known = (await fetchClients(cluster.connection)).find((client) => client.identity === identity);
   const order = orderFor(applicant, known, flags);
   const plainClock = known === undefined ? flags.plainClock : isPlainClock(known);
   const isJoining = !plainClock && (await awaitsUnits(cluster.connection, applicant, known));

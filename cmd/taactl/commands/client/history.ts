@@ -140,8 +140,7 @@ const fromCluster = (flags: LogFlags, session: Session, query: HistoryQuery): Pr
     const { listDoubts } = await import('#operations/cluster-client/doubts.js');
     await warnOfStaleLeapTable(connected, session);
     const { device, identity, tokenAudit } = await lookUpDevice(connected, query.device);
-    const { clusterTimeTaiNs } = (await connection.call('GetStatus', {})).value;
-    const newest = clusterTimeTaiNs;
+    const newest = (await connection.call('GetStatus', {})).value.clusterTimeTaiNs;
     const [audits, to] = auditQueryOf(query, device, newest);
     const rows = await fetchAudits(connection, session, audits);
     return {

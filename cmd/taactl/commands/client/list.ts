@@ -53,7 +53,7 @@ export async function fetchClientsWithSessions(
   typed: string,
 ): Promise<readonly ListedClient[]> {
   const one = typed === '' ? null : await lookUpDevice(connected, typed);
-  const clients = one === null ? await fetchClients(connected, '') : [one];
+  const clients = one === null ? await fetchClients(connected.connection) : [one];
   const answers = await connected.connection.callAll('ListClients', { device: one?.device ?? '' });
   const isAt = (id: string) => (answer: (typeof answers)[number]) =>
     'value' in answer && answer.value.clients.some((client) => client.device === id && client.connected);
@@ -221,8 +221,7 @@ function stateOf({ judged, stopAcknowledged }: ClientWithState): string {
 
 /** An ordered end can still be cancelled, so its date is shown until it has come. */
 function comingEndOf({ serviceEndTaiNs, now }: ClientWithState): string | null {
-  const end = serviceEndTaiNs;
-  return end > now ? utc(end).slice(0, 10) : null;
+  return serviceEndTaiNs > now ? utc(serviceEndTaiNs).slice(0, 10) : null;
 }
 
 function stateWithEnd(client: ClientWithState): string {

@@ -15,7 +15,8 @@ import {
 import { submitOrder } from '../../order/submit.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { requiredString } from '../../../shared/options.js';
-import { compareFiles, type Field, warningsOf } from '#operations/operator/orders/common-view-checks.js';
+import { compareFiles, warningsOf } from '#operations/operator/orders/common-view-checks.js';
+import type { Field } from '#operations/operator/orders/text.js';
 
 const wrongPeriodField = ({ from, to }: WrongPeriod): Field => [
   'WARNING',

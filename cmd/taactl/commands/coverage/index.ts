@@ -52,7 +52,7 @@ async function confirmLossOfPartners(
   const { coverageChoices } = await import('#operations/auditor/coverage/records.js');
   const { openLog } = await import('#operations/cluster-client/log/open-log.js');
   const choices = await coverageChoices(openLog(connected.connection));
-  const partners = (await fetchClients(connected, '')).filter(
+  const partners = (await fetchClients(connected.connection)).filter(
     ({ device, retired }) => client.group.includes(device) && !retired && choices.get(device)?.isPublic,
   );
   if (partners.length === 0 || choices.get(client.device)?.isPublic !== true) return;

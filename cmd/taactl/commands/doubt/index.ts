@@ -30,6 +30,7 @@ import {
 import { isStolenUnitRecording } from '#operations/operator/recording-units.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
 import {
   fetchDoubtListing,
   doubtStateOf,
@@ -61,7 +62,7 @@ function numberOf(text: string): number {
 
 /** Returns a function that names the node or devices whose certificates a doubt concerns. */
 async function fetchSubjectNamer({ connection }: ClusterAccess): Promise<(doubt: Doubt) => string> {
-  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const clients = await fetchClients(connection);
   const names = new Map(clients.map((client) => [client.device, nameOf(client)]));
   return ({ devices, node }) =>
     node !== null

@@ -1,6 +1,7 @@
 /** Makes a title for an incident that the cluster opened automatically. As in the console, the title names the incident's cause and TSA. */
 
 import type { Connection } from '#operations/cluster-client/connection.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
 import type { EntryWithTexts } from '#operations/operator/register/entries.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 
@@ -16,7 +17,7 @@ export async function describeIncidents(
   if (untitled.length === 0) return titles;
   const { deviceNames, matterOfIncident } = await import('#console/routes/matters.js');
   try {
-    const names = deviceNames((await connection.call('ListClients', {})).value.clients);
+    const names = deviceNames(await fetchClients(connection));
     for (const entry of untitled) {
       const { title, devices, about } = await matterOfIncident(connection, entry, names);
       const whom = (devices.length > 0 ? devices.map(({ name }) => name) : about).join(', ');

@@ -44,9 +44,9 @@ import {
   requireSigned,
   type WantedReport,
 } from '#operations/auditor/reports/own-reports.js';
-import { nodeVerifier, sha256 } from '#base/crypto.js';
-import { verifyGenesis } from '#evidence/genesis.js';
+import { sha256 } from '#base/crypto.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { fetchGenesis } from '#operations/cluster-client/answers.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
 const subscriber = requiredString('id of the subscriber, as given when its TSAs were registered');
@@ -430,6 +430,5 @@ export async function trustedGenesis({ connection }: ClusterAccess, flags: Globa
   session.stderr.write(
     "taactl: the receipt is verified by the node's own genesis; give yours with --genesis\n",
   );
-  const { value } = await connection.call('GetGenesis', {});
-  return verifyGenesis(value.genesis, nodeVerifier).genesis;
+  return fetchGenesis(connection);
 }

@@ -6,12 +6,11 @@ import type { Status } from '#operations/cluster-client/messages.js';
 import { backupAges } from '#operations/operator/backup-ages.js';
 import { summarise, type Situation } from '#operations/operator/doctor/summary.js';
 import { tsaSummary } from '#operations/operator/doctor/tsas.js';
+import type { Field } from '#operations/operator/orders/text.js';
 import { verdictLine } from '#reporting/diagnosis/verdicts.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { messageText, type TextStyle } from '../doctor/lines.js';
 import { messages } from './messages.js';
-
-type Field = readonly [name: string, value: string];
 
 interface ClusterFacts {
   readonly cluster: string;

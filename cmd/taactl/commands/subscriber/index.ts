@@ -2,7 +2,6 @@
 
 import type { Order } from '#state-machine/orders/index.js';
 import { languages, type Contact } from '#state-machine/subscribers/details.js';
-import type { Details } from '#operations/operator/submit-order.js';
 import { contactText, undeliveredFields, waitingText } from '../notice/deliveries.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
@@ -23,6 +22,7 @@ import {
   prepareSubscriberChange,
 } from '#operations/operator/subscribers/details.js';
 import { contactStates, undeliveredNotices } from '#operations/operator/subscribers/deliveries.js';
+import type { Details } from '#operations/operator/submit-order.js';
 
 const subscriberId = requiredString('id of the subscriber, as given when its TSAs were registered');
 
@@ -157,7 +157,7 @@ const show = command(
       const undelivered = undeliveredNotices(value, contacts);
       const notAcknowledged = pendingFrom(acknowledgedBefore);
       const document = { subscriber, ...plain, contacts, undelivered, devices, notAcknowledged };
-      const names = (await fetchClients(connected, ''))
+      const names = (await fetchClients(connected.connection))
         .filter(({ device }) => devices.includes(device))
         .map(nameOf);
       print(session, flags, document, () =>

@@ -4,6 +4,7 @@ import type { Connection } from '../../cluster-client/connection.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import type { Log } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
+import { fetchClients } from '../../cluster-client/answers.js';
 import { doubtsOfAudit } from '#reporting/history/audit-row.js';
 import { HOUR, taiNs, type TaiNs } from '#base/time/types.js';
 import { DATING_TOLERANCE } from '#evidence/certificate/dating.js';
@@ -42,7 +43,7 @@ export async function certificatesInDoubt(
   // Subscribers can list audits only for 92 days at a time; their monthly reports count the certificates in doubt.
   if (log.isPartial) return null;
   try {
-    const { clients } = (await connection.call('ListClients', { device: '' })).value;
+    const clients = await fetchClients(connection);
     const names = new Map(clients.map((client) => [client.device, nameOf(client)]));
     const ids = devices ?? [...names.keys()];
     return { ...(await newestCertificatesInDoubt(log, doubts, ids, budget)), names };

@@ -10,7 +10,7 @@ import { formatTlogProof } from '#evidence/log/tlog-proof.js';
 import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import type { LogExcerpt } from '#evidence/moment/bracket.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
-import type { Log, IndexedLeaf } from '../../cluster-client/log/log.js';
+import type { Log, IndexedLeaf, FetchedCheckpoint } from '../../cluster-client/log/log.js';
 
 /** A proof that a node gave does not verify. */
 export class ProofError extends Error {
@@ -58,10 +58,7 @@ export function checkpointIn(note: Uint8Array): Checkpoint {
 export const checkpointFields = ({
   note,
   members,
-}: {
-  readonly note: Uint8Array;
-  readonly members: Uint8Array;
-}): Pick<LogExcerpt, 'checkpoint' | 'members'> => ({
+}: Pick<FetchedCheckpoint, 'note' | 'members'>): Pick<LogExcerpt, 'checkpoint' | 'members'> => ({
   checkpoint: note,
   members: members.length === 0 ? undefined : decodeMembershipSteps(members),
 });

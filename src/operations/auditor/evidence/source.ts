@@ -45,6 +45,7 @@ import { nameOf } from '../../cluster-client/device-lookup.js';
 import type { Log } from '../../cluster-client/log/log.js';
 import { openLog } from '../../cluster-client/log/open-log.js';
 import type { Client } from '../../cluster-client/messages.js';
+import { fetchClients } from '../../cluster-client/answers.js';
 
 /** Without an index, a log is searched for doubts only if it can be read in about a minute. */
 const MAX_SEARCHED_LEAVES = 500_000;
@@ -132,8 +133,7 @@ export function clusterSource(connection: Connection, client: Client): EvidenceS
       ahead = new ReadAhead();
     },
     ofDevice: async (id) => {
-      const { value } = await connection.call('ListClients', { device: '' });
-      const other = value.clients.find((one) => one.device === id);
+      const other = (await fetchClients(connection)).find((one) => one.device === id);
       return other === undefined ? null : clusterSource(connection, other);
     },
     doubts: () => currentDoubtsFile(connection, device),

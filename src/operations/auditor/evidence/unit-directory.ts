@@ -48,7 +48,7 @@ export interface UnitDirectory<Device> {
 /** A subscriber gets the units of its own devices only. */
 export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirectory<Client>> {
   const reader = openLog(access.connection);
-  const clients = await fetchClients(access, '');
+  const clients = await fetchClients(access.connection);
   const read = async (earlier: readonly UnitsOfDevice[]): Promise<UnitDirectory<Client>> => ({
     ...(await readDirectory(clients, [...clients, ...earlier], reader)),
     ...(reader.isPartial && { isPartial: true }),

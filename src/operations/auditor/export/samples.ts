@@ -8,7 +8,7 @@ import { gather } from '#reporting/compliance/gather.js';
 import { decodeDetails } from '#state-machine/subscribers/details.js';
 import { notFoundError } from '../../cluster-client/errors.js';
 import type { ComplianceSource } from '../compliance-source.js';
-import { fetchPrintedCertificate, type Companies } from '../printed-certificate.js';
+import { fetchPrintedCertificate, type Companies, type CertificatePdf } from '../printed-certificate.js';
 import { fetchReportNames, renderReportFile } from '../reports/file.js';
 import { fetchRecordedReport } from '../reports/get.js';
 import { listReportRecords, type ReportSource } from '../reports/log.js';
@@ -19,11 +19,6 @@ export interface SampleRequest {
   readonly applicant: string | null;
   /** Is told of a missing sample, and of characters that the font lacks. */
   readonly warn: (text: string) => void;
-}
-
-interface Printed {
-  readonly pdf: Uint8Array;
-  readonly warning: string | null;
 }
 
 /**
@@ -60,7 +55,7 @@ async function fetchCompany(
 }
 
 async function printInBothLanguages(
-  print: (language: Language) => Promise<Printed>,
+  print: (language: Language) => Promise<CertificatePdf>,
   warn: SampleRequest['warn'],
 ): Promise<Sample['pdfs']> {
   const en = await print('en');
@@ -109,7 +104,7 @@ async function fetchReportSample(
   if (record === undefined) return null;
   const recorded = await fetchRecordedReport(log, record);
   const names = await fetchReportNames(log, recorded.report);
-  const print = async (language: Language): Promise<Printed> => {
+  const print = async (language: Language): Promise<CertificatePdf> => {
     const options = { format: 'pdf', language, issuer: applicant ?? undefined } as const;
     const { contents, warning } = await renderReportFile(recorded, () => Promise.resolve(names), options);
     return { pdf: Buffer.from(contents), warning };

@@ -20,16 +20,12 @@ import { inclusionRoot, leafHash } from '#evidence/log/merkle.js';
 import { parseTlogProof } from '#evidence/log/tlog-proof.js';
 import { MANIFEST, readableRecord, type ListedDocument } from './write.js';
 import { checkpointIn } from '../evidence/leaf-proof.js';
-
-export interface ExportFault {
-  readonly file: string;
-  readonly problem: string;
-}
+import type { FileFault } from '../archive/head.js';
 
 export interface VerifiedExport {
   /** `notFullyChecked`: records and documents verify, but no checksum was given that vouches for the pages. */
   readonly result: 'failed' | 'notFullyChecked' | 'verified';
-  readonly faults: readonly ExportFault[];
+  readonly faults: readonly FileFault[];
   readonly files: number;
   /** The system's own folders and recycle bins, which no export has and which were not entered. */
   readonly skippedFolders: readonly string[];
@@ -63,7 +59,7 @@ function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'resu
     if (statSync(file).size > MAX_DOCUMENT) throw new Error(`${path} is larger than any file of an export`);
     return new Uint8Array(readFileSync(file));
   };
-  const verdict = (faults: readonly ExportFault[], checksum: string | null) => ({
+  const verdict = (faults: readonly FileFault[], checksum: string | null) => ({
     faults,
     files: found.size,
     skippedFolders,
@@ -100,7 +96,7 @@ function filesIn(root: string, folder: string, onSkipped: (folder: string) => vo
 }
 
 /** @param check returns the problem or null, and may throw if the file is malformed */
-function faultOf(file: string, check: () => string | null): readonly ExportFault[] {
+function faultOf(file: string, check: () => string | null): readonly FileFault[] {
   try {
     const problem = check();
     return problem === null ? [] : [{ file, problem }];
@@ -129,7 +125,7 @@ function describeChange(change: FileChange): string {
   }
 }
 
-function proofFaults(paths: readonly string[], read: Read, genesis: Genesis): readonly ExportFault[] {
+function proofFaults(paths: readonly string[], read: Read, genesis: Genesis): readonly FileFault[] {
   const unsigned = faultOf('checkpoint', () => {
     const followed = membersOf(genesis, read('members'), read('checkpoint'));
     if (!followed.ok) return followed.detail;

@@ -7,7 +7,7 @@ import type { ReportLog } from '#reporting/reports/derive.js';
 import type { ReadBody } from '#reporting/reports/log-names.js';
 import type { Month } from '#base/time/month.js';
 import type { Connection } from '../../cluster-client/connection.js';
-import { bodyOrNull, type Log } from '../../cluster-client/log/log.js';
+import { bodyOrNull, LEAVES_PER_CALL, type Log } from '../../cluster-client/log/log.js';
 
 export interface ReportSource {
   readonly size: number;
@@ -18,9 +18,6 @@ export interface ReportSource {
   /** Fetches a document that the nodes keep; null if it is unavailable. */
   readonly document: (hash: Uint8Array) => Promise<Uint8Array | null>;
 }
-
-/** How many leaves a node sends in one response. */
-const PAGE = 256;
 
 export async function clusterReportSource(connection: Connection): Promise<ReportSource> {
   const { openLog } = await import('../../cluster-client/log/open-log.js');
@@ -45,7 +42,7 @@ export async function clusterReportSource(connection: Connection): Promise<Repor
 export async function scannedReportSource(log: Log): Promise<ReportSource> {
   const { scannedLog } = await import('#reporting/reports/scan.js');
   // A search by time reads single leaves; everything else reads whole pages.
-  const read = (start: number, count: number) => log.page(start, count === 1 ? 1 : PAGE);
+  const read = (start: number, count: number) => log.page(start, count === 1 ? 1 : LEAVES_PER_CALL);
   return {
     size: await log.size(),
     upTo: (size) => scannedLog(read, size),

@@ -130,7 +130,7 @@ export async function ownNames(
   background: ReportBackground | undefined,
 ): Promise<{ readonly names: ReportNames; readonly language: Language }> {
   const devices = new Map<string, DeviceNames>();
-  for (const { device, identity, units } of await fetchClients(connected, '')) {
+  for (const { device, identity, units } of await fetchClients(connected.connection)) {
     const certificates = await fetchUnits(connected, units);
     devices.set(device, { name: parseIdentity(identity).name, units: certificates.map(printedSubjectOf) });
   }

@@ -16,7 +16,7 @@ import {
   type TokenSearch,
 } from './log.js';
 import { readAhead } from './read-ahead.js';
-import { pastAuditsOf } from './past-audits.js';
+import { pastAuditOf } from './past-audits.js';
 import { nullIfCatchingUp } from '../refusals.js';
 
 const AUDITS_PER_CALL = 10_000;
@@ -86,13 +86,13 @@ async function fetchAudits(connection: Connection, query: AuditQuery): ReturnTyp
   const { device, period, failed } = query;
   const found = [];
   const span = { fromTaiNs: period.from, toTaiNs: period.to + 1n };
-  for (let start: number | null = 0; start !== null;) {
+  let start = 0;
+  do {
     const request = { device, ...span, failed, start, count: AUDITS_PER_CALL, partial: true };
     const { value } = await withinRate(() => connection.call('ListAudits', request));
-    const { audits, next } = pastAuditsOf(value);
-    for (const audit of audits) found.push({ device, ...audit });
-    start = next;
-  }
+    for (const audit of value.audits) found.push({ device, ...pastAuditOf(audit) });
+    start = Number(value.next);
+  } while (start !== 0);
   return found;
 }
 

@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../connection.js';
 import type { Node } from '../node-pool.js';
 import { possiblyOldWarning } from '../possibly-old.js';
+import type { IndexedLeaf } from './log.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** A node that is cut off from its peers keeps its stream open. It admits that its state is old once it has failed for five seconds. */
@@ -28,7 +29,7 @@ export async function followLog(
   connection: Connection,
   start: number,
   signal: AbortSignal,
-  take: (record: { readonly index: number; readonly leaf: Uint8Array }) => void,
+  take: (record: IndexedLeaf) => void,
   { warn = () => undefined, checkEveryMs = CHECK_EVERY_MS }: FollowOptions = {},
 ): Promise<void> {
   let next = start;

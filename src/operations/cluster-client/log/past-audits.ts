@@ -1,20 +1,14 @@
 /** Decodes the response of the gRPC call ListAudits into one row for each past audit (src/platform/wire/past-audits.ts). */
 
 import { MalformedMessage } from '#platform/wire/malformed.js';
-import type { PastAuditMessage, PastAuditsMessage } from '#platform/wire/past-audits.js';
+import type { PastAuditMessage } from '#platform/wire/past-audits.js';
 import { countOf } from '#platform/wire/fields.js';
 import type { Answer } from '../messages.js';
 
 type ListedAudit = Answer<'ListAudits'>['audits'][number];
 
 /** @throws MalformedMessage */
-export const pastAuditsOf = ({ audits, next, size }: Answer<'ListAudits'>): PastAuditsMessage => ({
-  audits: audits.map(auditOf),
-  next: countOf('next', next) || null,
-  size: countOf('size', size),
-});
-
-function auditOf(audit: ListedAudit): PastAuditMessage {
+export function pastAuditOf(audit: ListedAudit): PastAuditMessage {
   const { measured, verdict, end } = audit;
   if (verdict === null) throw new MalformedMessage('verdict', 'an audit has one');
   return {

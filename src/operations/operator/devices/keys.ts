@@ -13,7 +13,7 @@ export async function addKeyOrder(connected: ClusterAccess, file: string): Promi
   const { requireTrustedIssuer } = await import('../orders/root-checks.js');
   await requireTrustedIssuer(connected.connection, file);
   const uri = formatIdentity(identity);
-  const client = (await fetchClients(connected, '')).find((each) => each.identity === uri);
+  const client = (await fetchClients(connected.connection)).find((each) => each.identity === uri);
   if (client === undefined) {
     throw usageError(
       `${file}: no device is registered as ${uri}; its first key comes with taactl client register`,

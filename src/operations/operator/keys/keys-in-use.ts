@@ -10,7 +10,7 @@ import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import { trustedRoots } from '#evidence/roots.js';
-import { fetchCurrentStatus, fingerprintOf } from '../../cluster-client/answers.js';
+import { fetchCurrentStatus, fingerprintOf, fetchClients } from '../../cluster-client/answers.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
@@ -30,7 +30,7 @@ export async function fetchKeysInUse(access: ClusterAccess): Promise<ReadonlyMap
   const { genesis } = verifyGenesis(value.genesis, nodeVerifier);
   const roots = trustedRoots(genesis.trustAnchors, value.distrustedRoots);
   const { people } = (await connection.call('ListPeople', {})).value;
-  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const clients = await fetchClients(connection);
   const uses: readonly Use[] = [
     ...roots.map((root): Use => [keyOf(root), 'a root that the cluster trusts']),
     ...(await keysOfMembers(access, genesis)),

@@ -7,13 +7,11 @@ import { prepareOrder, type Details } from '../submit-order.js';
 import { commandRefused, type RpcError } from '#platform/wire/rpc-error.js';
 import { withAdvice } from './refusal-advice.js';
 
-export type OrderCheck = Answer<'CheckOrder'>;
-
 export async function checkStatement(
   connection: Connection,
   statement: Uint8Array,
   body: Uint8Array = new Uint8Array(0),
-): Promise<OrderCheck> {
+): Promise<Answer<'CheckOrder'>> {
   return (await connection.call('CheckOrder', { statement, body })).value;
 }
 
@@ -21,15 +19,15 @@ export const checkOrder = async (
   connection: Connection,
   order: Order,
   details: Details | null,
-): Promise<OrderCheck> =>
+): Promise<Answer<'CheckOrder'>> =>
   checkStatement(connection, (await prepareOrder(connection, order)).statement, details?.bytes);
 
 /** Null if the order would be accepted. */
-export const refusalOf = (check: OrderCheck): RpcError | null =>
+export const refusalOf = (check: Answer<'CheckOrder'>): RpcError | null =>
   check.refusal === '' ? null : commandRefused(check.refusal, check.detail);
 
 /** @throws RpcError COMMAND_REFUSED, the same as if the order had been submitted */
-export function requireAccepted(check: OrderCheck): void {
+export function requireAccepted(check: Answer<'CheckOrder'>): void {
   const refusal = refusalOf(check);
   if (refusal !== null) throw refusal;
 }

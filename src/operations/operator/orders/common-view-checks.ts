@@ -4,6 +4,7 @@ import { parseCggtts, type CggttsFile } from '#base/time/cggtts.js';
 import { commonView, isMeanOfSeveral, type CommonView } from '#base/time/common-view.js';
 import { TimeTransferError, type FileRules } from '#base/time/transfer-text.js';
 import { usageError } from '../../cluster-client/errors.js';
+import type { Field } from './text.js';
 
 /** Rejects swapped files, which would record the correction permanently with the wrong sign. */
 function requireNotSwapped(own: CggttsFile, nict: CggttsFile): void {
@@ -61,8 +62,6 @@ export function compareFiles(own: string, nict: string, rules: FileRules): Compa
   if (view === null) throw usageError(explainNoCommonTrack(files.own, files.nict));
   return { files, view };
 }
-
-export type Field = readonly [name: string, value: string];
 
 /** Warnings about a file, as they will appear in the record. */
 export function warningsOf(name: '--own' | '--nict', file: CggttsFile): readonly Field[] {

@@ -5,7 +5,7 @@ import { equalBytes, hexOf } from '#base/bytes.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import type { OrderChange } from './changes.js';
 import { formatNs } from '#base/time/duration-text.js';
-import { fingerprintOf } from '../../cluster-client/answers.js';
+import { fingerprintOf, fetchClients } from '../../cluster-client/answers.js';
 import type { Client } from '../../cluster-client/messages.js';
 
 export async function deviceChanges(connection: Connection, order: Order): Promise<readonly OrderChange[]> {
@@ -14,7 +14,7 @@ export async function deviceChanges(connection: Connection, order: Order): Promi
   if (order.command === 'registerTokenClient')
     return [{ what: 'device', from: null, to: `${order.identity} of ${order.subscriber}, at ${order.url}` }];
   if (!('device' in order)) return [];
-  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const clients = await fetchClients(connection);
   const client = clients.find(({ device }) => device === order.device);
   if (client === undefined) return [{ what: `device ${order.device}`, from: 'not registered', to: null }];
   const state = (to: string | null) => [{ what: 'state', from: client.stopped ? 'stopped' : 'active', to }];

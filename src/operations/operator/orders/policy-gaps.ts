@@ -19,7 +19,7 @@ export async function requireHarmless(
   { audit, taaStop }: PolicyChange,
 ): Promise<void> {
   const isAboutTime = (audit.interval ?? audit.lease ?? audit.certificateLife) !== undefined;
-  const clients = isAboutTime || audit.limit !== undefined ? await fetchClients(connected, '') : [];
+  const clients = isAboutTime || audit.limit !== undefined ? await fetchClients(connected.connection) : [];
   if (isAboutTime) {
     const present = await fetchAuditPolicy(connected);
     requireNoGaps('TSAs', { ...present, ...audit }, present.interval);

@@ -9,7 +9,7 @@ import type { ClusterAccess, Connection } from '../../cluster-client/connection.
 import { readCertificateFile } from '../../cluster-client/credentials.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import type { Fields } from './text.js';
-import { fetchCurrentStatus } from '../../cluster-client/answers.js';
+import { fetchCurrentStatus, fetchClients } from '../../cluster-client/answers.js';
 import type { Answer } from '../../cluster-client/messages.js';
 
 /** So many names are printed in one list. */
@@ -98,7 +98,7 @@ async function fetchIdentities(connection: Connection) {
   const uri = (role: string, name: string): string => `taa://${connection.cluster}/${role}/${name}`;
   const { nodes } = await fetchCurrentStatus(connection);
   const { people } = (await connection.call('ListPeople', {})).value;
-  const { clients } = (await connection.call('ListClients', { device: '' })).value;
+  const clients = await fetchClients(connection);
   return {
     members: nodes.map(({ node }) => uri('node', node)),
     others: [

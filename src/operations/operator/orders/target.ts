@@ -5,6 +5,7 @@ import type { Connection } from '../../cluster-client/connection.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import type { Client } from '../../cluster-client/messages.js';
 import { nullIfRpcError } from '../../cluster-client/refusals.js';
+import { fetchClients } from '../../cluster-client/answers.js';
 import type { Fields } from './text.js';
 
 export interface Target {
@@ -58,7 +59,7 @@ async function targetOf(connection: Connection, order: Order): Promise<Target | 
 }
 
 async function devicesTarget(connection: Connection, devices: readonly string[]): Promise<Target> {
-  const { clients } = (await connection.call('ListClients', {})).value;
+  const clients = await fetchClients(connection);
   const labels = new Map(clients.map((client) => [client.device, deviceLabel(client)]));
   return { text: devices.map((device) => labels.get(device) ?? device).join(', ') };
 }

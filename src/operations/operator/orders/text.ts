@@ -14,7 +14,8 @@ import { isFinalList, parseLeapTable } from '#base/time/leap-table.js';
 import { isGroup, isLength, policyEntries } from '#state-machine/policy.js';
 import type { PolicyKey } from '#state-machine/policy-keys.js';
 
-export type Fields = readonly (readonly [name: string, value: string])[];
+export type Field = readonly [name: string, value: string];
+export type Fields = readonly Field[];
 
 const lengths = policyEntries
   .flatMap(([name, entry]): [string, PolicyKey][] =>

@@ -28,9 +28,6 @@ export interface EntryWithTexts extends Entry {
 /** Today, in days since 1970-01-01. */
 export const today = (): number => Math.floor(Date.now() / 86_400_000);
 
-const orNull = <T extends string | number>(value: T): T | null =>
-  value === '' || value === 0 || value === '0' ? null : value;
-
 /** @throws CliError for an entry that only a newer program understands */
 function readEntry(entry: RegisterEntry): EntryWithTexts {
   const kind = entryKindNames.find((name) => name === entry.kind);
@@ -48,10 +45,10 @@ function readEntry(entry: RegisterEntry): EntryWithTexts {
     of: Number(entry.of) || null,
     sites: entry.sites,
     subscribers: entry.subscribers,
-    responsible: orNull(entry.responsible),
-    from: orNull(entry.fromDay),
-    until: orNull(entry.untilDay),
-    due: orNull(entry.dueDay),
+    responsible: entry.responsible || null,
+    from: entry.fromDay || null,
+    until: entry.untilDay || null,
+    due: entry.dueDay || null,
     since: entry.sinceTaiNs || null,
     expected: entry.expectedTaiNs || null,
     readers: reader,

@@ -10,7 +10,7 @@ import {
 import { plain, type CellFault } from '#state-machine/register/entry-list.js';
 import type { EntryKind } from '#state-machine/register/kinds.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
-import { fetchCurrentStatus } from '../../cluster-client/answers.js';
+import { fetchCurrentStatus, fetchClients } from '../../cluster-client/answers.js';
 
 export interface KnownNames {
   readonly people: readonly string[];
@@ -27,7 +27,7 @@ export async function fetchKnownNames(
   const { nodes } = await fetchCurrentStatus(connection);
   const served = options.subscribers
     ? [
-        ...(await connection.call('ListClients', {})).value.clients,
+        ...(await fetchClients(connection)),
         ...(await connection.call('ListSubscribers', {})).value.subscribers,
       ]
     : [];

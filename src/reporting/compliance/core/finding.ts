@@ -8,13 +8,11 @@ import type { ClusterFacts, MemberFacts } from './cluster-facts.js';
 import type { Histories } from './entry-history.js';
 import type { PastRecords, PastRecord } from './past-records.js';
 import { DAY_S } from '#base/time/types.js';
-import type { Language } from '#base/language.js';
+import type { Bilingual } from '#base/language.js';
 
 /** From the best to the worst. */
 export const colours = ['green', 'amber', 'red'] as const;
 export type Colour = (typeof colours)[number];
-
-export type LocalisedText = Readonly<Record<Language, string>>;
 
 /**
  * The kinds of evidence, from the strongest to the weakest: the software saw it itself; several people signed it; one person says so.
@@ -23,7 +21,7 @@ export const bases = ['observed', 'signed', 'declared'] as const;
 export type Basis = (typeof bases)[number];
 
 export const basisMessages: Readonly<
-  Record<Basis, { readonly name: LocalisedText; readonly meaning: LocalisedText }>
+  Record<Basis, { readonly name: Bilingual; readonly meaning: Bilingual }>
 > = {
   observed: {
     name: { en: 'observed', ja: '観測' },
@@ -43,9 +41,9 @@ export interface CriterionFinding {
   readonly colour: Colour;
   /** Null if the finding concerns the whole TAA. */
   readonly site: string | null;
-  readonly says: LocalisedText;
+  readonly says: Bilingual;
   /** Set if `says` concerns one of several nodes, sites, keys or TSAs. The dossier joins findings that differ only in their subject. */
-  readonly statement?: { readonly subject: string; readonly says: LocalisedText };
+  readonly statement?: { readonly subject: string; readonly says: Bilingual };
   /** The kind of its evidence; null if it has none. */
   readonly basis: Basis | null;
   /** The people who vouch for the finding; empty if it was observed. */

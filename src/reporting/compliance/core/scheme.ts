@@ -2,24 +2,24 @@
 
 import type { EntryKind } from '#state-machine/register/kinds.js';
 import type { CheckName } from './checks/index.js';
-import type { LocalisedText } from './finding.js';
+import type { Bilingual } from '#base/language.js';
 
 /** The software's role in meeting a criterion. For matters of people and buildings it only files documents (`files` in Row). */
 export type SoftwareRole = 'enforces' | 'performs' | 'proves';
 
 /** What a row's colour means. Green covers only `checked`, which is seldom the whole criterion. */
 export interface Scope {
-  readonly checked: LocalisedText;
+  readonly checked: Bilingual;
   /** What the examiner must judge. */
-  readonly left: LocalisedText;
+  readonly left: Bilingual;
 }
 
 /** By the id of the row. */
 export type Scopes = Readonly<Record<string, Scope>>;
 
 interface ScopeLine {
-  readonly label: LocalisedText;
-  readonly text: LocalisedText;
+  readonly label: Bilingual;
+  readonly text: Bilingual;
 }
 
 /** A row's scope as the terminal, the console and the dossier show it. */
@@ -36,7 +36,7 @@ export type Row = {
   readonly id: string;
   /** As the published criteria number it, such as `(2) 1-5`. */
   readonly number: string;
-  readonly title: LocalisedText;
+  readonly title: Bilingual;
   /** Absent in a scheme that binds the TSAs, and for which the TAA has no examiner. */
   readonly scope?: Scope | undefined;
   /** The register entries that the criterion requires. */
@@ -47,8 +47,8 @@ export type Row = {
 );
 
 export interface Scheme {
-  readonly title: LocalisedText;
-  readonly sections: readonly { readonly title: LocalisedText; readonly rows: readonly Row[] }[];
+  readonly title: Bilingual;
+  readonly sections: readonly { readonly title: Bilingual; readonly rows: readonly Row[] }[];
 }
 
 /** A criterion that needs no entry of the register. */

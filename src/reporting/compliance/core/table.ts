@@ -17,22 +17,22 @@ import {
   type Colour,
   type CriterionFinding,
   type CheckContext,
-  type LocalisedText,
 } from './finding.js';
 import type { PastRecords } from './past-records.js';
 import { rankOf } from './remedies.js';
 import type { Row, Scheme } from './scheme.js';
 import { DAY_S } from '#base/time/types.js';
+import type { Bilingual } from '#base/language.js';
 
 export interface Table {
-  readonly title: LocalisedText;
+  readonly title: Bilingual;
   readonly cluster: string;
   readonly laboratory: boolean;
   /** The time of the last record (0 until a clock has synchronised), and the number of records. */
   readonly time: PosixSeconds;
   readonly size: number;
   readonly sites: readonly string[];
-  readonly sections: readonly { readonly title: LocalisedText; readonly rows: readonly JudgedRow[] }[];
+  readonly sections: readonly { readonly title: Bilingual; readonly rows: readonly JudgedRow[] }[];
   /** The inputs of the evaluation, for the examiner's pages. */
   readonly scene: Omit<CheckContext, 'past'>;
   readonly reports: readonly MemberReport[];

@@ -2,28 +2,30 @@ import test from 'ava';
 import type { AuditRow } from '#reporting/history/audit-row.js';
 import { durNs, taiNs } from '#base/time/types.js';
 import { serviceDefinition } from '#platform/wire/descriptor.js';
-import {
-  encodePastAudits,
-  type PastAuditMessage,
-  type PastAuditsMessage,
-} from '#platform/wire/past-audits.js';
-import { pastAuditsOf } from '#operations/cluster-client/log/past-audits.js';
+import { encodePastAudits, type PastAuditMessage } from '#platform/wire/past-audits.js';
+import { pastAuditOf } from '#operations/cluster-client/log/past-audits.js';
 import { decode } from '#operations/cluster-client/decode.js';
 
-const encoded = ({ audits, next, size }: PastAuditsMessage): Uint8Array =>
+interface Page {
+  readonly audits: readonly PastAuditMessage[];
+  readonly next: number | null;
+  readonly size: number;
+}
+
+const encoded = ({ audits, next, size }: Page): Uint8Array =>
   encodePastAudits(size, (found) => {
     for (const audit of audits) found(audit);
     return next;
   });
 
 /** What the loader of proto/ makes of the bytes. */
-const read = (bytes: Uint8Array) =>
-  pastAuditsOf(
-    decode(
-      'ListAuditsResponse',
-      serviceDefinition('taa.v1.LogService').ListAudits.responseDeserialize(Buffer.from(bytes)),
-    ),
+function read(bytes: Uint8Array): Page {
+  const { audits, next, size } = decode(
+    'ListAuditsResponse',
+    serviceDefinition('taa.v1.LogService').ListAudits.responseDeserialize(Buffer.from(bytes)),
   );
+  return { audits: audits.map(pastAuditOf), next: Number(next) || null, size: Number(size) };
+}
 
 const at = 1_795_000_100_123_456_789n;
 const certified: PastAuditMessage = {

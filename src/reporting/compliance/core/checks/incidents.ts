@@ -17,11 +17,11 @@ import {
   type Check,
   type CriterionFinding,
   type CheckContext,
-  type LocalisedText,
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
 import { closeCommand } from '../remedies.js';
 import { evidenceOf } from './entry-evidence.js';
+import type { Bilingual } from '#base/language.js';
 
 /** How many records of each event type are read. */
 const EVENTS = 256;
@@ -219,10 +219,10 @@ const doubtsEntered = sinceVersion6(({ facts, past }) => {
   ];
 });
 
-const drillStop: LocalisedText = { en: 'a TSA was stopped for a drill', ja: '停止訓練による停止' };
+const drillStop: Bilingual = { en: 'a TSA was stopped for a drill', ja: '停止訓練による停止' };
 
 /** Makes a check that reports the open or dismissed incidents with the given cause, and nothing if there are none. */
-const openIncidentsCheck = (code: string, event: LocalisedText) =>
+const openIncidentsCheck = (code: string, event: Bilingual) =>
   sinceVersion6((context) =>
     incidentsOf(context)
       .filter((incident) => incident.cause?.code === code)

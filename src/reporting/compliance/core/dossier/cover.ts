@@ -1,10 +1,10 @@
 /** Renders the cover of the accreditation dossier: the applicant, the date, the TAA, and the list of enclosed samples. */
 
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
-import type { Language } from '#base/language.js';
+import type { Language, Bilingual } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';
 import { HOUR_S } from '#base/time/types.js';
-import { colours, dateOf, type LocalisedText } from '../finding.js';
+import { colours, dateOf } from '../finding.js';
 import { countOf, type Table } from '../table.js';
 import { inBrackets, link, partTitles, textHtml, verdictText } from './html.js';
 
@@ -27,7 +27,7 @@ export interface Cover {
   readonly samples: Readonly<Partial<Record<SampleKind, EnclosedSample>>>;
 }
 
-export const dossierTitle: LocalisedText = { en: 'Dossier of evidence', ja: '審査用証拠資料' };
+export const dossierTitle: Bilingual = { en: 'Dossier of evidence', ja: '審査用証拠資料' };
 
 const messages = {
   en: {

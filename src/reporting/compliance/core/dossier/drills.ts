@@ -4,16 +4,16 @@
  * says what any passed drill of that kind has shown.
  */
 
-import type { Language } from '#base/language.js';
+import type { Language, Bilingual } from '#base/language.js';
 import { isDrill, type DrillKind } from '#state-machine/register/drills.js';
 import { entryKinds } from '#state-machine/register/kinds.js';
 import { attemptsIn, type Attempt } from '../checks/drills.js';
 import { lastStepOf, type EntryHistory } from '../entry-history.js';
-import { dateOf, type LocalisedText } from '../finding.js';
+import { dateOf } from '../finding.js';
 import type { Table } from '../table.js';
 import { commas, entryAnchor, partHeading, recordLink, tableHtml, textHtml } from './html.js';
 
-const passes: Readonly<Record<DrillKind, LocalisedText>> = {
+const passes: Readonly<Record<DrillKind, Bilingual>> = {
   'drill-stop': {
     en: 'A TSA was ordered to stop, and signed that it had stopped. After its release, it passed a time audit again.',
     ja: 'TSA に停止を指示し、署名付きの確認応答を受領しました。停止の解除後、同 TSA が再び時刻監査に合格することを確認しました。',

@@ -1,8 +1,8 @@
 /** Small pieces of HTML that the parts of the accreditation dossier share. Text from users goes through `textHtml` or `link`. */
 
-import type { Language } from '#base/language.js';
+import type { Language, Bilingual } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';
-import { basisMessages, type Basis, type Colour, type LocalisedText } from '../finding.js';
+import { basisMessages, type Basis, type Colour } from '../finding.js';
 
 /** The parts that follow the cover, in their order. The keys are the ids of their headings. */
 export const partTitles = {
@@ -12,7 +12,7 @@ export const partTitles = {
   drills: { en: 'Drills', ja: '訓練の実施記録' },
   register: { en: 'Entries of the register', ja: '台帳の登録内容' },
   verify: { en: 'Verifying this dossier', ja: '本資料の検証方法' },
-} as const satisfies Record<string, LocalisedText>;
+} as const satisfies Record<string, Bilingual>;
 
 export function partHeading(part: keyof typeof partTitles, language: Language): string {
   const number = Object.keys(partTitles).indexOf(part) + 1;
@@ -26,7 +26,7 @@ export const signs: Readonly<Record<Colour, string>> = { green: '○', amber: '�
 export const REMARK_SIGN = '※';
 
 /** Green is not called "met": only the examiner can say that. */
-const verdictNames: Readonly<Record<Colour, LocalisedText>> = {
+const verdictNames: Readonly<Record<Colour, Bilingual>> = {
   green: { en: 'shown', ja: '証拠あり' },
   amber: { en: 'weak', ja: '要確認' },
   red: { en: 'lacking', ja: '不備あり' },
@@ -35,7 +35,7 @@ const verdictNames: Readonly<Record<Colour, LocalisedText>> = {
 export const verdictText = (colour: Colour, language: Language): string =>
   `${signs[colour]} ${verdictNames[colour][language]}`;
 
-export const commas: LocalisedText = { en: ', ', ja: '、' };
+export const commas: Bilingual = { en: ', ', ja: '、' };
 
 export const inBrackets = (html: string, language: Language): string =>
   language === 'ja' ? `（${html}）` : ` (${html})`;

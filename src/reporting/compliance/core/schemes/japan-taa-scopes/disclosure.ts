@@ -1,14 +1,14 @@
 /** For each Japanese accreditation criterion on disclosure, a text that says what the software checks, and what the examiner must judge. */
 
-import type { LocalisedText } from '../../finding.js';
 import type { Scopes } from '../../scheme.js';
+import type { Bilingual } from '#base/language.js';
 
-const policyItem: LocalisedText = {
+const policyItem: Bilingual = {
   en: 'The registered TAA policy has this item filled in, and the values that it takes from the system are those in force.',
   ja: '運用規程における本項目の記載の有無、記載した設定値と現行の設定との一致',
 };
 
-const subscriberPaper: LocalisedText = {
+const subscriberPaper: Bilingual = {
   en: 'The information for subscribers is registered, and each subscriber has a person who can fetch it.',
   ja: '加入者向け説明資料の登録、各加入者の閲覧担当者の登録',
 };

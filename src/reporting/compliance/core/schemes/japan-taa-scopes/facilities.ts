@@ -1,9 +1,9 @@
 /** For each Japanese accreditation criterion on facilities, a text that says what the software checks, and what the examiner must judge. */
 
-import type { LocalisedText } from '../../finding.js';
 import type { Scopes } from '../../scheme.js';
+import type { Bilingual } from '#base/language.js';
 
-const paperOfEachSite: LocalisedText = {
+const paperOfEachSite: Bilingual = {
   en: "Each site's paper is registered and in date, and somebody is responsible for it. The software does not read the paper.",
   ja: '各拠点の文書の登録、有効期限、責任者（文書の内容は確認していません）',
 };

@@ -1,9 +1,9 @@
 /** For each Japanese accreditation criterion on operation, a text that says what the software checks, and what the examiner must judge. */
 
-import type { LocalisedText } from '../../finding.js';
 import type { Scopes } from '../../scheme.js';
+import type { Bilingual } from '#base/language.js';
 
-const liabilityPublished: LocalisedText = {
+const liabilityPublished: Bilingual = {
   en: 'The paper on liability and disclaimers is registered. The TAA policy has all its items, and its address serves the registered version.',
   ja: '賠償責任・免責事項に関する文書の登録、運用規程の全項目の記載と公開状況',
 };
