@@ -72,7 +72,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: taad
-          image: localhost/taad:0.17.0 # CHANGE: where you have pushed it, with its digest
+          image: localhost/taad:0.18.0 # CHANGE: where you have pushed it, with its digest
           args: [--config, /etc/taad/taad.yaml]
           securityContext:
             readOnlyRootFilesystem: true

@@ -1,7 +1,7 @@
 # An inventory for sites.yaml. Copy it into a directory of its own, and edit it. roles/taad/defaults/main.yaml explains every variable.
 taa_sites:
   vars:
-    taad_package: taad_0.17.0+node26.15.1_amd64.deb
+    taad_package: taad_0.18.0+node26.15.1_amd64.deb
   hosts:
     tokyo: { ansible_host: 192.0.2.1 }
     osaka: { ansible_host: 198.51.100.1 }

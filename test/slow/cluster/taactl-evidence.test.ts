@@ -413,5 +413,5 @@ test.serial('the program itself ends with the exit codes', (t) => {
   t.is(damaged.status, 4);
   t.regex(damaged.stdout, /GUARD_DAMAGED/);
   t.is(run('stauts').status, 2);
-  t.is(run('--version').stdout.trim(), '0.17.0');
+  t.is(run('--version').stdout.trim(), '0.18.0');
 });

@@ -1,7 +1,7 @@
 # Files that the inventory names are on the machine that runs Ansible. Their relative paths start at the directory of the inventory.
 
 # Required: the Debian package that every site shall run.
-#taad_package: taad_0.17.0+node26.15.1_amd64.deb
+#taad_package: taad_0.18.0+node26.15.1_amd64.deb
 
 # The names of the site and of its node, and the kind of member: full, witness or standby.
 taad_site: '{{ inventory_hostname }}'
