@@ -23,6 +23,7 @@ import type { FromTsas, Tally, ToTsas } from './logs/audited-messages.js';
 import { Build } from './support/builds.js';
 import { cpuSeconds, fdatasyncMs, QuietMoments, watchOthers, workDirectory } from './support/machine.js';
 import { numbersOf, optionsOf, positive } from './support/options.js';
+import { withOwnClient } from './support/own-client.js';
 import { print } from './support/print.js';
 import { configureAsInProduction } from './support/production.js';
 import { stopAndWalk } from './stored-logs.js';
@@ -139,12 +140,13 @@ async function start(
   )) as typeof LabModule;
   // An option of Node, not of the program, and not allowed in NODE_OPTIONS.
   const profiled = `exec "$0" --cpu-prof --cpu-prof-dir=${profile}/${name} "$@"`;
-  const cluster = await LabCluster.prepare({
+  const prepared = await LabCluster.prepare({
     directory: join(directory, name),
     policy: policyFor(everyMs),
     ...(name === 'undelivered' ? { notices: await absentMailServer() } : {}),
     ...(profile === '' ? {} : { process: { wrapper: ['sh', '-c', profiled] } }),
   });
+  const cluster = withOwnClient(prepared);
   whenInterrupted(() => {
     for (const node of cluster.names) if (cluster.isRunning(node)) cluster.process(node).signal('SIGKILL');
   });

@@ -8,6 +8,7 @@ import { importFrom, setTiming } from '../../test/support/cluster/builds/other-b
 import { hasPackagedRocksdb } from './engine.js';
 import { BenchError } from './errors.js';
 import { whenInterrupted } from './interrupt.js';
+import { withOwnClient } from './own-client.js';
 import { median, medianInterval, rounded } from './statistics.js';
 
 export type Figures = Readonly<Record<string, number>>;
@@ -51,7 +52,7 @@ export class Build {
     adjust?: (cluster: Lab.LabCluster) => void | Promise<void>,
   ): Promise<Lab.LabCluster> {
     const { LabCluster } = await this.import<typeof Lab>('src/lab/lab-cluster.js');
-    const cluster = await LabCluster.prepare(options);
+    const cluster = withOwnClient(await LabCluster.prepare(options));
     whenInterrupted(() => cluster.killAll());
     try {
       setTiming(cluster, 'wan');
