@@ -7,6 +7,7 @@ import test from 'ava';
 import { parse } from 'yaml';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
 import { builtinLeapTable, withLeap, type LeapTable } from '#base/time/leap-table.js';
 import {
   circularT,
@@ -35,12 +36,26 @@ async function settled(run: () => Promise<Ran>, isSettled: (ran: Ran) => boolean
   return ran ?? run();
 }
 
+/** Whether the answer tells of a node that did not answer in time, or of a moment without a leader. */
+const tellsOfDelay = ({ code, err }: Ran): boolean =>
+  code === exitCodes.notReachable || code === exitCodes.notFullyChecked || err.includes('may be out of date');
+
+/** The answer of a command that changes nothing, from a moment at which all nodes answered. @param holds a further fact to wait for */
+const read = (args: readonly string[], holds: (ran: Ran) => boolean = () => true): Promise<Ran> =>
+  settled(
+    () => asAdmin(...args),
+    (ran) => !tellsOfDelay(ran) && holds(ran),
+  );
+
 const ledBy = (leader: string, run: () => Promise<Ran>) => async (): Promise<Ran> => {
   await handLeadershipTo(cluster, leader);
   return run();
 };
 
 const rowsOf = (ran: Ran) => ran.json()['nodes'] as Record<string, unknown>[];
+
+const hasOneLeader = (ran: Ran): boolean =>
+  rowsOf(ran).filter((row) => row['role'] === 'leader').length === 1;
 
 test.before(async () => {
   directory = mkdtempSync(join(tmpdir(), 'taactl-cluster-'));
@@ -54,18 +69,11 @@ test.after.always(async () => {
 });
 
 test.serial('status, node list and clock status each print one table, or one JSON document', async (t) => {
-  const table = await settled(
-    () => asAdmin('status'),
-    (ran) => ran.code === 0,
-  );
+  const table = await read(['status']);
   t.is(table.code, 0, table.out + table.err);
   t.regex(table.out, /^NODE +SITE +ROLE/m);
   t.regex(table.out, /laboratory: not UTC\(NICT\)/);
-  const withOneLeader = await settled(
-    () => asAdmin('status', '--output', 'json'),
-    (ran) => rowsOf(ran).filter((row) => row['role'] === 'leader').length === 1,
-  );
-  const status = withOneLeader.json();
+  const status = (await read(['status', '--output', 'json'], hasOneLeader)).json();
   t.is(status['cluster'], cluster.files.plan.clusterId);
   t.true(cluster.names.includes(status['leader'] as string));
   t.regex(status['logSize'] as string, /^\d+$/, '64-bit numbers are decimal strings');
@@ -76,11 +84,11 @@ test.serial('status, node list and clock status each print one table, or one JSO
   );
   t.is(nodes.filter(({ role }) => role === 'leader').length, 1);
   t.regex(nodes[0]?.root ?? '', /^[0-9a-f]{64}$/);
-  const yaml = parse((await asAdmin('status', '-o', 'yaml')).out) as object;
+  const yaml = parse((await read(['status', '-o', 'yaml'])).out) as object;
   t.like(yaml, { cluster: cluster.files.plan.clusterId });
   t.deepEqual(Object.keys(yaml), Object.keys(status), 'the same document');
 
-  const members = (await asAdmin('node', 'list', '-o', 'json')).json()['nodes'] as {
+  const members = (await read(['node', 'list', '-o', 'json'])).json()['nodes'] as {
     node: string;
     kind: string;
   }[];
@@ -88,9 +96,9 @@ test.serial('status, node list and clock status each print one table, or one JSO
     members.map(({ node, kind }) => `${node} ${kind}`).sort(),
     cluster.names.map((n) => `${n} full`).sort(),
   );
-  t.regex((await asAdmin('node', 'list')).out, /^NODE +SITE +KIND +TAKES PART AS +LEADS/);
+  t.regex((await read(['node', 'list'])).out, /^NODE +SITE +KIND +TAKES PART AS +LEADS/);
 
-  const clocks = (await asAdmin('clock', 'status', '-o', 'json')).json()['nodes'] as {
+  const clocks = (await read(['clock', 'status', '-o', 'json'])).json()['nodes'] as {
     state: string;
     now: { earliestTaiNs: string; latestTaiNs: string };
     sources: { role: string }[];
@@ -98,7 +106,7 @@ test.serial('status, node list and clock status each print one table, or one JSO
   t.is(clocks.length, 3);
   for (const { now } of clocks) t.true(BigInt(now.earliestTaiNs) <= BigInt(now.latestTaiNs));
   t.regex(
-    (await asAdmin('clock', 'status')).out,
+    (await read(['clock', 'status'])).out,
     /carried by[^]*node - source[^]*laboratory reference[^]*peer - node/i,
   );
 });
@@ -116,7 +124,8 @@ test.serial(
     );
     for (const row of rowsOf(listed)) {
       t.is(row['lag'], null);
-      if (row['node'] !== others[0]) t.like(row, { recentlyActive: null, matchIndex: null, standing: null });
+      if (row['node'] !== listed.json()['seenBy'])
+        t.like(row, { recentlyActive: null, matchIndex: null, standing: null });
     }
     const remedy = new RegExp(
       `${leader} is the leader, but is not among the endpoints; add ${leader}=HOST:PORT`,
@@ -160,11 +169,18 @@ test.serial(
   'the leader goes to the site that an administrator prefers; status and node list name it',
   async (t) => {
     const status = async () =>
-      (await asAdmin('status', '-o', 'json')).json() as {
+      (await read(['status', '-o', 'json'], hasOneLeader)).json() as {
         leader: string | null;
         preferredSite: string | null;
         nodes: { node: string; site: string }[];
       };
+    const allPrefer = async (site: string): Promise<void> => {
+      for (const name of cluster.names)
+        await until(
+          `${name} prefers "${site}"`,
+          async () => (await statusOf(cluster, name)).preferredSite === site,
+        );
+    };
     const { leader, nodes } = await status();
     const wanted = nodes.find(({ node }) => node !== leader);
     const site = wanted?.site ?? '';
@@ -173,29 +189,29 @@ test.serial(
       t.is(refused.code, 2);
       t.regex(refused.err, /give either a site, or --none/);
     }
-    const unknown = await asAdmin('node', 'prefer-site', 'nowhere');
+    const unknown = await read(['node', 'prefer-site', 'nowhere']);
     t.is(unknown.code, 1);
     t.regex(unknown.err, /SITE_UNKNOWN: no node could lead at nowhere: .*; name one of /);
 
     const ordered = await asAdmin('node', 'prefer-site', site);
     t.is(ordered.code, 0, ordered.err);
+    await allPrefer(site);
     await until('the preferred site leads', async () => (await status()).leader === wanted?.node);
     t.is((await status()).preferredSite, site);
     for (const command of [['status'], ['node', 'list']])
-      t.regex((await asAdmin(...command)).out, new RegExp(`^preferred site +${site}$`, 'm'));
+      t.regex((await read(command)).out, new RegExp(`^preferred site +${site}$`, 'm'));
 
     t.is((await asAdmin('node', 'prefer-site', '--none')).code, 0);
-    for (const name of cluster.names)
-      await until(`${name} prefers none`, async () => (await statusOf(cluster, name)).preferredSite === '');
+    await allPrefer('');
     t.is((await status()).preferredSite, null);
-    t.notRegex((await asAdmin('node', 'list')).out, /preferred/);
+    t.notRegex((await read(['node', 'list'])).out, /preferred/);
   },
 );
 
 test.serial(
   'the clock commands show sources, approve and enter leap seconds, import corrections, and draw the history',
   async (t) => {
-    const sources = (await asAdmin('clock', 'sources', '-o', 'json')).json()['nodes'] as {
+    const sources = (await read(['clock', 'sources', '-o', 'json'])).json()['nodes'] as {
       sources: { role: string; reach: string; gives: string; rejections: object }[];
     }[];
     t.is(sources.length, 3);
@@ -231,9 +247,8 @@ test.serial(
       'IERS Bulletin C 73',
     ];
     t.is((await asAdmin('clock', 'leap', 'enter', ...entry)).code, 0);
-    const shown = await settled(
-      () => asAdmin('clock', 'leap', '-o', 'json'),
-      (ran) => rowsOf(ran).every((row) => (row['leap'] as { approved: boolean }).approved),
+    const shown = await read(['clock', 'leap', '-o', 'json'], (ran) =>
+      rowsOf(ran).every((row) => (row['leap'] as { approved: boolean }).approved),
     );
     const leap = shown.json()['nodes'] as { leap: object }[];
     for (const node of leap) {
@@ -259,12 +274,14 @@ test.serial(
     const wrong = await asAdmin('clock', 'import', 'circular-t', '--file', list);
     t.is(wrong.code, 2);
     t.true(isOneSentence(wrong.err), wrong.err);
-    const history = (await asAdmin('clock', 'history', '-o', 'json')).json()['facts'] as {
-      kind: string;
-      what?: string;
-      phase?: string;
-    }[];
-    for (const kind of ['comparison', 'transition', 'leap'])
+    const factsOf = (ran: Ran) => ran.json()['facts'] as { kind: string; phase?: string }[];
+    const kinds = ['comparison', 'transition', 'leap'];
+    // The nodes record the facts about their own clocks when they get to it.
+    const recorded = await read(['clock', 'history', '-o', 'json'], (ran) =>
+      kinds.every((kind) => factsOf(ran).some((fact) => fact.kind === kind)),
+    );
+    const history = factsOf(recorded);
+    for (const kind of kinds)
       t.true(
         history.some((fact) => fact.kind === kind),
         kind,
@@ -275,7 +292,7 @@ test.serial(
       ['plot', 'TAA clock - reference'],
       ['diagram', 'laboratory, not UTC(NICT)'],
     ] as const) {
-      const drawn = await asAdmin('clock', command, '--svg', file(`${command}.svg`));
+      const drawn = await read(['clock', command, '--svg', file(`${command}.svg`)]);
       t.is(drawn.code, 0, drawn.err);
       t.true(readFileSync(file(`${command}.svg`), 'utf8').includes(said));
     }
@@ -319,26 +336,35 @@ test.serial(
       [['audit', 'verify', ...admin], 2, /--genesis is missing/],
     ];
     for (const [args, code, says] of cases) {
-      const ran = await taactl(args);
+      const ran = await settled(
+        () => taactl(args),
+        (answer) => code === exitCodes.notReachable || !tellsOfDelay(answer),
+      );
       t.is(ran.code, code, `${args.slice(0, 3).join(' ')}: ${ran.err}`);
       t.regex(ran.err, says);
       t.true(isOneSentence(ran.err), ran.err);
       t.is(ran.out, '');
     }
-    t.is((await taactl(['status', ...auditor])).code, 0, 'an auditor reads');
+    const asAuditor = await settled(
+      () => taactl(['status', ...auditor]),
+      (answer) => !tellsOfDelay(answer),
+    );
+    t.is(asAuditor.code, 0, 'an auditor reads');
   },
 );
 
 test.serial('a node that is down: the others answer, and the exit code says that one did not', async (t) => {
   await cluster.process('fukuoka').stop();
-  const status = await asAdmin('status', '-o', 'json');
+  // The others may have to elect a leader first.
+  const hasQuorum = ({ code }: Ran): boolean => code !== exitCodes.notReachable;
+  const status = await settled(() => asAdmin('status', '-o', 'json'), hasQuorum);
   t.is(status.code, 6);
   t.like((status.json()['nodes'] as object[]).at(-1), {
     node: 'fukuoka',
     reachable: false,
     error: 'UNREACHABLE',
   });
-  const verified = await asAdmin('audit', 'verify', '-o', 'json');
+  const verified = await settled(() => asAdmin('audit', 'verify', '-o', 'json'), hasQuorum);
   t.is(verified.code, 6);
   t.like(verified.json(), { verdict: 'incomplete' });
 });
@@ -354,7 +380,7 @@ test.serial('a removal is refused while a member that must sign it is down', asy
       });
       return asAdmin('node', 'remove', 'osaka', '--reason', 'the site closes');
     },
-    ({ err }) => !/NO_QUORUM|until (tokyo or fukuoka|fukuoka or tokyo) is back/.test(err),
+    (ran) => !tellsOfDelay(ran) && !/until (tokyo or fukuoka|fukuoka or tokyo) is back/.test(ran.err),
   );
   t.is(refused.code, 1);
   t.regex(refused.err, /TOO_FEW_SIGN: no certificate would be issued until fukuoka is back/);
