@@ -100,7 +100,12 @@ const rows: Rows = {
     ListExpiries: { roles: forStaff, consistency: 'current', recorded: 'byAnswer' },
     ExportCertificates: { roles: forStaff, consistency: 'current', recorded: 'always' },
     // Needs no signed command: a root has signed the certificates, and their keys are registered.
-    PutCertificates: { roles: forStaffExceptAuditors, consistency: 'local', recorded: 'never' },
+    PutCertificates: {
+      roles: forStaffExceptAuditors,
+      consistency: 'local',
+      recorded: 'never',
+      isMutating: true,
+    },
     // Needs no signed command: it changes nothing that lasts.
     TransferLeadership: { roles: forOperators, consistency: 'local', recorded: 'never', isMutating: true },
     DismissFinding: { roles: forOperators, consistency: 'local', recorded: 'never', isMutating: true },
@@ -186,7 +191,7 @@ const rows: Rows = {
     ListConcerns: { roles: { clients: subscribers }, consistency: 'current', recorded: 'never' },
   },
   'taa.v1.LabService': {
-    Append: { roles: forOperators, consistency: 'local', recorded: 'never' },
+    Append: { roles: forOperators, consistency: 'local', recorded: 'never', isMutating: true },
   },
 };
 

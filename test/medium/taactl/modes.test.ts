@@ -102,6 +102,7 @@ test('the connection of a dry run changes nothing, whatever a command asks of it
   const changes = [
     'SubmitCommand',
     'PutDocument',
+    'PutCertificates',
     'TransferLeadership',
     'DismissFinding',
     'TestMail',
