@@ -58,6 +58,9 @@ test('the TAA and the subscriber see a closed gate, until it opens again', async
   t.regex((await staff('client', 'show', 'tsa-1')).out, /^closed by +CHRONY_SLEW$/m);
   for (const command of ['status', 'doctor'])
     t.regex((await staff(command)).out, /Cause: CHRONY_SLEW\./, command);
+  t.like((await staff('doctor', '-o', 'json')).json(), {
+    tsas: [{ name: 'tsa-1', state: 'closed', closure: 'CHRONY_SLEW' }],
+  });
   t.regex((await staff('status')).out, /0 of 2 may issue/);
   const { out: ofStranger } = await stranger('client', 'list');
   t.regex(ofStranger, /^tsa-2 /m);

@@ -12,7 +12,7 @@ import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { messages } from './messages.js';
 import { explainNoAnswer, isNoAnswer } from './no-answer.js';
-import { doctorExitCode, doctorJson } from './result.js';
+import { doctorExitCode, doctorJson, troubledTsasJson } from './result.js';
 import { doctorText } from './text.js';
 import { jsonOf } from '../../cli/answers.js';
 
@@ -79,6 +79,7 @@ export const doctorCommand = command(
       const document = {
         cluster: connection.cluster,
         ...doctorJson(findings),
+        tsas: troubledTsasJson(summary.troubles),
         bundle,
         ...(dismiss === null ? {} : { dismissed: [...dismissed] }),
       };

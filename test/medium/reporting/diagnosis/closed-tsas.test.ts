@@ -4,6 +4,7 @@ import test from 'ava';
 import { summarise } from '#operations/operator/doctor/summary.js';
 import { tsaSummary } from '#operations/operator/doctor/tsas.js';
 import { troubleLine } from '../../../../cmd/taactl/commands/doctor/lines.js';
+import { troubledTsasJson } from '../../../../cmd/taactl/commands/doctor/result.js';
 import { observationsOf, type Truth } from '../../../support/diagnosis/situations.js';
 
 function diagnosed(...tsas: Truth['tsas']) {
@@ -30,6 +31,14 @@ test('a closed TSA is not counted as issuing, and the verdict says that not ever
   t.is(tsaSummary(devices, 'en'), '1 of 3 may issue');
   t.like(diagnosed('served', 'slewed').summary, { verdict: 'tsas', isIdle: false });
   t.like(summary.troubles, [{ state: 'closed' }, { state: 'stopped' }]);
+});
+
+test('the JSON of doctor names the same TSAs as its text, with the cause of a closure', (t) => {
+  t.like(troubledTsasJson(diagnosed('served', 'slewed', 'closedAndStopped').summary.troubles), [
+    { name: 'tsa-1', state: 'closed', closure: 'CHRONY_SLEW', evidenceGap: '' },
+    { name: 'tsa-2', state: 'stopped', closure: '', evidenceGap: '' },
+  ]);
+  t.deepEqual(troubledTsasJson(diagnosed('served').summary.troubles), []);
 });
 
 test('the lease of a closed TSA shows that the service is not lost', (t) => {
