@@ -12,6 +12,7 @@ import {
   findChronyFiles,
   readClockAdjustments,
   readInBackground,
+  UnclearIncludeError,
   type ClockAdjustments,
 } from '#platform/files/chrony/configuration.js';
 import { findMalformedLine } from '#platform/files/chrony/directives.js';
@@ -74,6 +75,14 @@ async function readWellFormedText(file: string): Promise<string> {
   return text;
 }
 
+function remedyForUnread(file: string, error: unknown): string {
+  if (error instanceof MalformedLineError)
+    return 'write that line with plain spaces and without a comment after it, and restart chronyd';
+  if (error instanceof UnclearIncludeError)
+    return 'write that include or confdir with an absolute path, with no wildcard but * or ? in the file name, and without a comment after it';
+  return `let the account of this program read ${file} and all that it includes`;
+}
+
 async function judgeFile(file: string, rateErrorPpb: number): Promise<SlewVerdict> {
   let adjustments: ClockAdjustments;
   try {
@@ -81,11 +90,7 @@ async function judgeFile(file: string, rateErrorPpb: number): Promise<SlewVerdic
     adjustments = await readClockAdjustments(file, access, 'ignore');
   } catch (error) {
     const reason = `chronyd's maxslewrate is not known: ${messageOf(error)}`;
-    const remedy =
-      error instanceof MalformedLineError
-        ? 'write that line with plain spaces and without a comment after it, and restart chronyd'
-        : `let the account of this program read ${file} and all that it includes`;
-    return { kind: 'unreadable', file, slew: { reason, remedy } };
+    return { kind: 'unreadable', file, slew: { reason, remedy: remedyForUnread(file, error) } };
   }
   if (adjustments.maxSlewPpm <= coveredSlewPpm(rateErrorPpb))
     return { kind: 'covered', file, adjustments, slew: null };

@@ -193,6 +193,17 @@ test.serial('a fast slew in a file whose include cannot be read is no verdict', 
   t.like(await judgeSlew({ file }), [{ kind: 'unreadable' }]);
 });
 
+test.serial('the remedy for an include that only chronyd can follow is to rewrite the line', async (t) => {
+  const file = writeDefaultChronyFile(t);
+  const folder = join(dirname(file), 'conf.d');
+  for (const line of [`confdir ${folder} # our settings`, `include ${folder}/[0-9]*.conf`]) {
+    writeFileSync(file, `maxslewrate 500\n${line}\n`);
+    const [verdict] = await judgeSlew({ file });
+    t.is(verdict?.kind, 'unreadable', line);
+    t.regex(verdict?.slew?.remedy ?? '', /^write that include or confdir with/, line);
+  }
+});
+
 test.serial('a confdir that does not exist is ignored, as chronyd ignores it', async (t) => {
   const file = writeDefaultChronyFile(t);
   rmSync(join(dirname(file), 'conf.d'), { recursive: true });

@@ -54,6 +54,9 @@ export interface ClockAdjustments {
 
 type MissingFolder = 'refuse' | 'ignore';
 
+/** An `include` or `confdir` that chronyd may accept, but whose files this reader cannot list. */
+export class UnclearIncludeError extends Error {}
+
 /** How the files are reached. */
 export interface ChronyFileAccess {
   readonly readText: (file: string) => string | Promise<string>;
@@ -132,7 +135,7 @@ async function listMatchingFiles(
   // Bracket patterns and wildcards in folder names are not supported, because nobody uses them. Relative paths are refused, because they
   // depend on where chronyd was started.
   if (!isAbsolute(folder) || /[*?[\\]/.test(folder) || /[[\\]/.test(pattern))
-    throw new Error(`which files are meant by ${join(folder, pattern)} cannot be told`);
+    throw new UnclearIncludeError(`which files are meant by ${join(folder, pattern)} cannot be told`);
   const literal = pattern.replace(/[.+^${}()|]/g, '\\$&');
   const hidden = pattern.startsWith('.') ? '' : '(?!\\.)';
   const expression = new RegExp(`^${hidden}${literal.replaceAll('*', '.*').replaceAll('?', '.')}$`, 's');
