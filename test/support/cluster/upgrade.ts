@@ -183,6 +183,11 @@ async function upgradeAtOnce(t: ExecutionContext, stage: Stage): Promise<void> {
   );
 }
 
+async function areLinksSound(ask: Stage['admin']): Promise<boolean> {
+  const { out } = await ask('doctor', '-o', 'json');
+  return out !== '' && (JSON.parse(out) as { areas: { links: string } }).areas.links === 'ok';
+}
+
 /** Replaces one node after the other under load, takes each back, and replaces them again. The TSA keeps the SDK of the release. */
 async function upgradeNodeByNode(t: ExecutionContext, stage: Stage): Promise<void> {
   const { directory, cluster, device, admin, oldAdmin, another } = stage;
@@ -218,7 +223,12 @@ async function upgradeNodeByNode(t: ExecutionContext, stage: Stage): Promise<voi
       const copy = join(directory, 'copy');
       if (!existsSync(copy)) cpSync(cluster.dataDirectory(name), copy, { recursive: true });
       await cluster.startNode(name, program);
+      const { version } = await cluster.retry(() => cluster.statusOf(name));
+      t.is(version === OLDEST_SUPPORTED_RELEASE, program === undefined, `${name} runs ${version}`);
       await another(`after the ${step} of ${name}`);
+      // Here both releases run side by side, except after the last node.
+      for (const ask of [oldAdmin, admin])
+        await until(`sound links after the ${step} of ${name}`, () => areLinksSound(ask));
     }
   };
   await replaceEach('upgrade', onlyNew);
