@@ -78,7 +78,8 @@ export class FindingBoard implements Logger {
 
   /** Raises the findings of the last process again, and keeps findings in this store from now on. */
   restore(store: FindingStore): void {
-    for (const finding of store.kept)
+    // After a rollback, the store may hold a finding of a later release, which nothing here would end.
+    for (const finding of store.kept.filter(({ code }) => declarationOf(code) !== undefined))
       this.notify({ severity: isAlwaysNote(finding.code) ? 'warning' : 'alarm', ...finding });
     this.#store = store;
   }

@@ -147,3 +147,10 @@ test('a file of findings that is damaged or cannot be written is a finding itsel
   await file.close();
   t.deepEqual([shown(), (await start(directory)).shown()], [['MEMBER_SUSPECT: n2'], ['MEMBER_SUSPECT: n2']]);
 });
+
+test('a stored finding that only a later release knows is not raised after a rollback', async (t) => {
+  const directory = dataDirectory(t);
+  const findings = [{ code: 'OF_A_LATER_RELEASE', about: '', message: 'nothing here ends it', data: [] }];
+  writeFileSync(join(directory, 'findings'), JSON.stringify({ v: 1, findings }));
+  t.deepEqual((await start(directory)).shown(), []);
+});
