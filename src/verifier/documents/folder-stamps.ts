@@ -12,6 +12,7 @@ import { copyFinder } from './pairing/copies.js';
 import { findCountingStamps } from './pairing/counting.js';
 import type { Link } from './pairing/detached.js';
 import { isFromOutside, isKeptFor, pairFolder } from './pairing/pairs.js';
+import { earliestWithin, type PeriodOptions } from './period.js';
 import type { Outcome, PackedFile } from './rows.js';
 import { withOpenFile, type DocumentFile } from './source.js';
 import { isStamp, type StampFinding } from './stamp.js';
@@ -23,13 +24,13 @@ export interface FileWithStamps extends FoundStamps {
   readonly contents?: readonly PackedFile[];
   /** If it lies in a stamped ZIP file. */
   readonly stampsOfZip?: readonly StampFinding[];
-  /** The times of all stamps that match the document, also of those that do not count for it. */
+  /** Times of the stamps that match the document, also of those that do not count for it. The earliest within the period is among them. */
   readonly matchingTimes?: readonly TaiNs[];
   /** The times of the tokens that are named after the document, and do not match it. */
   readonly namesakeTimes?: readonly TaiNs[];
 }
 
-interface Options {
+interface Options extends PeriodOptions {
   readonly withHashes?: boolean;
   readonly onProgress?: (filesDone: number, fileCount: number) => void;
 }
@@ -42,8 +43,9 @@ interface Options {
 export async function* findStampsInFolder(
   folder: Folder,
   judge: Judge,
-  { withHashes = false, onProgress }: Options,
+  options: Options,
 ): AsyncGenerator<FileWithStamps, void> {
+  const { withHashes = false, onProgress } = options;
   const { files, skipped, zips, containers } = folder;
   const asked = files.filter(isAsked);
   const pairs = folder.pairs ?? (await pairFolder(folder, onProgress));
@@ -76,6 +78,14 @@ export async function* findStampsInFolder(
   /** Those that have not counted for a document, and what their own line says about that. */
   const ignored = new Map<DocumentFile, Outcome>();
 
+  /** Identical files share one list of times, which is as long as they are many. So each list is searched only once. */
+  const earliestTimes = new Map<readonly TaiNs[], readonly TaiNs[]>();
+  const earliestOf = (times: readonly TaiNs[]): readonly TaiNs[] => {
+    const earliest = earliestTimes.get(times) ?? earliestWithin(times, options);
+    earliestTimes.set(times, earliest);
+    return earliest;
+  };
+
   const findStampsWithLinks = async (
     file: DocumentFile,
     stampsOfZip: readonly StampFinding[] = [],
@@ -104,7 +114,7 @@ export async function* findStampsInFolder(
     return {
       ...examined,
       file,
-      matchingTimes: [...matchingTimes, ...(pairs.matchingTimes.get(file) ?? []).flat()],
+      matchingTimes: [...matchingTimes, ...(pairs.matchingTimes.get(file) ?? []).flatMap(earliestOf)],
       namesakeTimes: pairs.namesakeTimes.get(file) ?? [],
     };
   };

@@ -65,6 +65,8 @@ export function systemFolderAround(name: string): string | null {
 /** With its final separator. */
 export const folderOf = (name: string): string =>
   name.slice(0, Math.max(name.lastIndexOf('/'), name.lastIndexOf('\\')) + 1);
+/** Both folders have their final separator. */
+export const parentOf = (folder: string): string => folderOf(folder.slice(0, -1));
 export const baseName = (name: string): string => name.slice(folderOf(name).length);
 export const withoutExtension = (name: string): string => name.replace(/\.[^./\\]*$/, '');
 /** Copies between systems change the case of names, and macOS decomposes their kana. */
@@ -73,9 +75,6 @@ const folded = (name: string): string => name.normalize('NFC').toLowerCase();
 /** Browsers and file managers tell files of one name apart as `invoice (1).txt` or `invoice(1).txt`. */
 export const unnumberedPath = (name: string): string =>
   folderOf(name) + folded(baseName(name)).replace(/ ?\(\d+\)/g, '');
-
-export const areNumberedNamesakes = (a: string, b: string): boolean =>
-  unnumberedPath(a) === unnumberedPath(b);
 
 export function addTo<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
   const list = lists.get(key);

@@ -4,6 +4,7 @@
  * for the answer count for the period.
  */
 
+import { min } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { FileWithStamps } from './folder-stamps.js';
@@ -29,6 +30,12 @@ export interface PeriodOptions {
 
 export const isOutside = (time: TaiNs, { from, until }: PeriodOptions): boolean =>
   time < (from ?? -Infinity) || time >= (until ?? Infinity);
+
+/** Of the times of matching stamps, only this one can keep a document in the period. Empty if all lie outside. */
+export function earliestWithin(times: readonly TaiNs[], period: PeriodOptions): readonly TaiNs[] {
+  const within = times.filter((time) => !isOutside(time, period));
+  return within.length === 0 ? [] : [within.reduce(min)];
+}
 
 /** Whether the document is left out whatever the verdicts on its stamps are. A slow judge then need not judge it. */
 export async function isLeftOutUnjudged(

@@ -18,10 +18,10 @@ import type { Reason } from '#evidence/reasons/reason.js';
 import { hasStamps } from '../signatures/cades.js';
 import { signedContent, type Link } from './detached.js';
 import { Digests, type FileSearch } from './digests.js';
+import { bearsNameOf, IdenticalFiles } from './identical.js';
 import { isAsked, type Folder } from '../folder.js';
 import {
   addTo,
-  areNumberedNamesakes,
   baseName,
   folderOf,
   isCadesName,
@@ -31,7 +31,7 @@ import {
   isTokenName,
   mayBeStampName,
   namesakeFinder,
-  withoutExtension,
+  parentOf,
   type Namesakes,
 } from '../names.js';
 import { recall, recallWith } from '../memory.js';
@@ -66,10 +66,6 @@ export const isFromOutside = (
   folder: Pick<Folder, 'containers'>,
 ): boolean =>
   folderOf(link.stampFile.name) !== folderOf(document.name) || isFromOtherZip(link, document, folder);
-
-/** In whatever folders the two lie. */
-const bearsNameOf = (stampFile: DocumentFile, { name }: DocumentFile): boolean =>
-  [baseName(name), withoutExtension(baseName(name))].includes(withoutExtension(baseName(stampFile.name)));
 
 /** For example `tokens/a.pdf.tsr` for `a.pdf`, whether or not it matches, but not a token of that name in a sender's ZIP file. */
 export const isKeptFor = (link: Link, document: DocumentFile, folder: Pick<Folder, 'containers'>): boolean =>
@@ -157,23 +153,6 @@ function readDetached(file: DocumentFile): Promise<Omit<Detached, 'file'> | null
 
 const givenNameOf = ({ name, givenName = name }: DocumentFile): string => givenName;
 
-/** The files beside the stamp file, or else those that share the most folders with it. So a sender's copy of a document gets no token of the reader. */
-function nearestTo({ name }: DocumentFile, files: readonly DocumentFile[]): readonly DocumentFile[] {
-  if (files.length < 2) return files;
-  for (let folder = folderOf(name); ; folder = folderOf(folder.slice(0, -1))) {
-    const below = files.filter((file) => file.name.startsWith(folder));
-    const within = below.filter((file) => folderOf(file.name) === folder);
-    if (below.length > 0) return within.length > 0 ? within : below;
-  }
-}
-
-/** Of identical files, those whose name the stamp file bears, or else all. So an added token cannot swap the tokens of two files. */
-function namedAmong(stampFile: DocumentFile, files: readonly DocumentFile[]): readonly DocumentFile[] {
-  if (files.length < 2) return files;
-  const named = files.filter((file) => bearsNameOf(stampFile, file));
-  return named.length > 0 ? named : files;
-}
-
 class Pairing {
   readonly links = new Map<DocumentFile, Link[]>();
   readonly remarks = new Map<DocumentFile, readonly Reason[]>();
@@ -182,6 +161,8 @@ class Pairing {
   readonly namesakeTimes = new Map<DocumentFile, TaiNs[]>();
   /** By the first of identical files. They share one list, since there may be thousands of them with a token each. */
   readonly #timesOfCopies = new Map<DocumentFile, TaiNs[]>();
+  /** By the result of a search, which is the same array for each token of those files. */
+  readonly #identical = new Map<readonly DocumentFile[], IdenticalFiles>();
   readonly #folder: Pick<Folder, 'containers'>;
   readonly #files: readonly DocumentFile[];
   /** By the name under which several files were given, those of them that bear another name now. */
@@ -229,23 +210,22 @@ class Pairing {
       matches = await this.#searchParts(imprint);
     const namesakes = await this.#withoutRenewed(beside, stamp, matches);
     const above = await this.#withoutRenewed(this.#namesakesAbove(stampFile), stamp, matches);
-    if (stamp.time !== null) this.#claim(stamp.time, [...namesakes, ...above], matches);
-    const nearest = namedAmong(
-      stampFile,
-      nearestTo(stampFile, matches.some(isAsked) ? matches.filter(isAsked) : matches),
-    );
-    const match = nearest.find((file) => !this.#matched.has(file)) ?? nearest[0];
+    const identical = this.#identical.get(matches) ?? new IdenticalFiles(matches);
+    if (matches.length > 1) this.#identical.set(matches, identical);
+    const unmatched = [...namesakes, ...above].filter((file) => !identical.has(file));
+    if (stamp.time !== null) this.#claim(stamp.time, unmatched, matches);
+    const match = identical.chooseFor(stampFile, this.#matched);
     const remarks: readonly Reason[] | undefined = match && [
       { code: 'OTHER_FILE_MATCHES', file: match.name },
     ];
     if (isFullName)
       for (const file of namesakes) {
-        const claimsDocument = !matches.some(({ name }) => areNumberedNamesakes(name, file.name));
+        const claimsDocument = !identical.hasNumberedNamesakeOf(file);
         addTo(this.links, file, { stampFile, remarks, isNamed: true, claimsDocument });
       }
     if (match !== undefined && !isFullName)
       for (const file of above)
-        if (isAsked(file) && !matches.includes(file))
+        if (isAsked(file) && !identical.has(file))
           addTo(this.links, file, { stampFile, remarks, isNamed: true });
     if (match !== undefined && (!isFullName || isAsked(match))) this.#link(stamp, match);
     return isFullName || match !== undefined;
@@ -344,8 +324,8 @@ class Pairing {
   }
 
   /** An added copy or stamp may decide which file gets a token, but not in which period a document appears. */
-  #claim(time: TaiNs, namesakes: readonly DocumentFile[], matches: readonly DocumentFile[]): void {
-    for (const file of namesakes) if (!matches.includes(file)) addTo(this.namesakeTimes, file, time);
+  #claim(time: TaiNs, unmatched: readonly DocumentFile[], matches: readonly DocumentFile[]): void {
+    for (const file of unmatched) addTo(this.namesakeTimes, file, time);
     const [first] = matches;
     if (first === undefined) return;
     const times = this.#timesOfCopies.get(first) ?? [];
@@ -369,7 +349,7 @@ class Pairing {
 
   /** For example `a.pdf` for `tokens/a.pdf.tsr`. */
   #namesakesAbove({ name }: DocumentFile): readonly DocumentFile[] {
-    const { files, isFullName } = this.#namesakesOf(folderOf(folderOf(name).slice(0, -1)) + baseName(name));
+    const { files, isFullName } = this.#namesakesOf(parentOf(folderOf(name)) + baseName(name));
     return isFullName ? files : [];
   }
 

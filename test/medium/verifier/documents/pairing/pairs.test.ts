@@ -166,3 +166,31 @@ test('the line of an edited document names the copy that matches its token in a 
   t.is(edited?.answer, 'altered');
   t.true(edited?.reasonCodes.includes('OTHER_FILE_MATCHES'));
 });
+
+const layouts: Readonly<Record<string, (n: number) => readonly [document: string, token: string]>> = {
+  'in a subfolder': (n) => [`${n}.txt`, `tokens/${n}.txt.tsr`],
+  'under other names': (n) => [`${n}.txt`, `stamp-${n}.tsr`],
+  'in a folder for each document': (n) => [`${n}/invoice.txt`, `${n}/stamp.tsr`],
+};
+
+for (const [where, namesOf] of Object.entries(layouts))
+  test(`the work for identical documents with tokens ${where} grows with their number, and not with its square`, async (t) => {
+    const countLooksAtNames = async (count: number): Promise<number> => {
+      let looks = 0;
+      const watched = (name: string, bytes: Uint8Array): DocumentFile => ({
+        ...asked(name, bytes),
+        get name() {
+          looks += 1;
+          return name;
+        },
+      });
+      const files = Array.from({ length: count }, (_, n) => namesOf(n)).flatMap(([document, stampFile]) => [
+        watched(document, invoice),
+        watched(stampFile, token),
+      ]);
+      const results = await Array.fromAsync(eachResult(files, trustingJudge));
+      t.is(results.filter(({ answer }) => answer === 'yes').length, count);
+      return looks;
+    };
+    t.true((await countLooksAtNames(120)) < 4.2 * (await countLooksAtNames(30)));
+  });
