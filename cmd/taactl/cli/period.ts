@@ -32,6 +32,7 @@ export interface GivenPeriod {
   readonly to: TaiNs | null;
 }
 
+const YEAR = /^(\d{4})\s*(Z|UTC|GMT|JST)?$/i;
 const LENGTH = /^(\d+(\.\d+)?\s*\p{L}+\s*)+$/u;
 
 /** @param zone for a time that names none @throws CliError usage */
@@ -58,10 +59,11 @@ function spanOf(text: string, now: TaiNs, defaultZone: string): WrittenSpan {
   const plain = text.normalize('NFKC').trim();
   const japanese = readJapaneseSpan(text, builtinLeapTable);
   if (japanese !== null) return japanese;
-  if (/^\d{4}$/.test(plain))
+  const [, year, zoneOfYear = ''] = YEAR.exec(plain) ?? [];
+  if (year !== undefined)
     return {
-      from: spanOf(`${plain}-01`, now, defaultZone).from,
-      to: spanOf(`${plain}-12`, now, defaultZone).to,
+      from: spanOf(`${year}-01 ${zoneOfYear}`, now, defaultZone).from,
+      to: spanOf(`${year}-12 ${zoneOfYear}`, now, defaultZone).to,
     };
   if (LENGTH.test(plain)) {
     const at = taiNs(now - readDuration(plain));
