@@ -1,8 +1,10 @@
 /** Finds the loose certificates, CRLs and OCSP responses among the files of a check. They count for all documents, and are never roots. */
 
 import { latin1Of } from '#base/bytes.js';
+import { decodePem } from '#base/pem.js';
 import { textOf } from '#base/unicode.js';
 import { Tag } from '#base/der.js';
+import { readToken } from '#evidence/time-stamp-token.js';
 import { readValidationFile } from '#evidence/validity/containers.js';
 import { MAX_CRL_BYTES } from '#evidence/validity/crl.js';
 import { countItems, readValidationData, type ValidationData } from '#evidence/validity/validation-data.js';
@@ -29,6 +31,7 @@ export function recogniseValidationData(file: Uint8Array, isMeant: boolean): Val
   if (latin1Of(file.subarray(0, 5)) === '%PDF-') return null;
   const isBinary = file[0] === Tag.sequence && (file[1] ?? 0) >= 0x80;
   const isText = !isBinary && (isMeant || textOf(file).replace(PEM_BLOCKS, '').trim() === '');
+  if (isText && decodePem(textOf(file)).some(({ der }) => isSigned(der))) return null;
   const data = isText || isBundle(file) ? readValidationFile(file) : readValidationData([file]);
   return countItems(data) > 0 ? data : null;
 }
@@ -37,6 +40,13 @@ export function recogniseValidationData(file: Uint8Array, isMeant: boolean): Val
 function isBundle(file: Uint8Array): boolean {
   const data = unlessMalformed(() => readSignedData(file));
   return data?.signers.length === 0 && data.content === null && data.bytes.length === file.length;
+}
+
+/** A token or a signature carries certificates too, and is no file of certificates. */
+function isSigned(der: Uint8Array): boolean {
+  const data = unlessMalformed(() => readSignedData(der));
+  // A TSA's response has its token one level down.
+  return data === null ? !('fault' in readToken(der)) : data.signers.length > 0;
 }
 
 async function beginsLikeDerOrPem(source: ByteSource): Promise<boolean> {

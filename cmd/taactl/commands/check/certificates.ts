@@ -13,7 +13,7 @@ import { joinData, type ValidationData } from '#evidence/validity/validation-dat
 import { looksLikeCborMap } from '#evidence/file-kinds.js';
 import { kindByName } from '#verifier/documents/names.js';
 import type { CertificateOptions } from '#verifier/documents/validity/certificate-judge.js';
-import { recogniseValidationData } from '#verifier/examination/validation-files.js';
+import { isValidationName, recogniseValidationData } from '#verifier/examination/validation-files.js';
 import { warnerOf, type Session } from '../../cli/settings.js';
 import { dataCacheFolder } from '../../code-cache.js';
 
@@ -64,12 +64,20 @@ export async function openCertificateSources(
   };
 }
 
-/** Null for an address, a folder, a pipe, which can be read only once, and for the evidence of a TAA. */
+/**
+ * Null for an address, a folder, a pipe, which can be read only once, and for the evidence of a TAA.
+ * @throws CliError usage
+ */
 function readNamedData(path: string): ValidationData | null {
   const stats = existsSync(path) ? statSync(path) : null;
   if (stats?.isFile() !== true || stats.size > MAX_CRL_BYTES || kindByName(path) !== null) return null;
   const file = readFileOf('--evidence', path, { name: 'an evidence file', most: MAX_CRL_BYTES });
-  return looksLikeCborMap(file) ? null : recogniseValidationData(file, true);
+  if (looksLikeCborMap(file)) return null;
+  const data = recogniseValidationData(file, true);
+  // A `.pem` file may hold the evidence of a TAA.
+  if (data === null && isValidationName(path) && !/\.pem$/i.test(path))
+    throw usageError(`--evidence: ${path} holds no certificate, CRL or OCSP response; get the file again`);
+  return data;
 }
 
 function readRootsFile(path: string): ValidationData {

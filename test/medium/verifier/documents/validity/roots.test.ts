@@ -10,8 +10,9 @@ import { Verifier } from '#verifier/index.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 import { startCaServer } from '../../../../support/evidence/ca-server.js';
-import { date, Holder, lazily, UNIT } from '../../../../support/evidence/openssl-ca.js';
+import { date, Holder, inPem, lazily, UNIT } from '../../../../support/evidence/openssl-ca.js';
 import { opensslTest as test } from '../../../../support/openssl.js';
+import { requestFor } from '../../../../support/verifier/documents/documents.js';
 import { withAmountChanged, withStamp } from '../../../../support/verifier/documents/pdf-updates.js';
 import { zipOf } from '../../../../support/verifier/documents/zip.js';
 import {
@@ -238,4 +239,25 @@ test('roots that hold no certificate, and flags that need roots, are refused', a
   const named = join(directoryFor(t), 'ca.crl');
   writeFileSync(named, crl);
   t.is((await checkFiles(t, files, world().question, ['--evidence', named])).code, 0);
+});
+
+test('a CRL whose download has failed is refused by its name, and not taken for evidence of a TAA', async (t) => {
+  const { unit, question } = world();
+  const files = { 'a.pdf': await invoiceOf(unit, STAMPED) };
+  const named = join(directoryFor(t), 'ca.crl');
+  for (const contents of ['', '<html>Not found</html>']) {
+    writeFileSync(named, contents);
+    const { code, err } = await checkFiles(t, files, question, ['--evidence', named]);
+    t.is(code, 2);
+    t.regex(err, /ca\.crl holds no certificate, CRL or OCSP response/);
+  }
+});
+
+test('a signed file in PEM keeps its result, although it carries a certificate', async (t) => {
+  const { unit, question } = world();
+  const files = {
+    'response.pem': bytesOf(inPem('PKCS7', tsaOf(unit, STAMPED)(requestFor(bytesOf('an order'))))),
+    'signed.pem': bytesOf(inPem('PKCS7', unit.stamp(STAMPED))),
+  };
+  t.deepEqual(Object.keys((await askEverywhere(t, files, question)).answers), Object.keys(files));
 });
