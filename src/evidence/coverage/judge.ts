@@ -278,6 +278,9 @@ function recordAndFindings(
     .reduce((a, b) => (weighFindings(b.doubts, query) > weighFindings(a.doubts, query) ? b : a));
 }
 
+/** A doubt that stands even against such a record stands whatever the missing list holds, so the reader is not sent for that list. */
+const BEST_RECORD: RecordAnswer = { recorded: true, confirmed: true, since: taiNs(0n), leaf: 0, device: '' };
+
 function answerWithin(cover: Cover, query: Query): Outcome {
   const { unit, moment } = cover;
   const { evidence, token, lists } = query;
@@ -292,7 +295,11 @@ function answerWithin(cover: Cover, query: Query): Outcome {
   const [doubt] = doubts.inForce;
   const leapTable = builtinLeapTable;
   const beside = wrongClockBeside(basis, [...group.values()].flat());
-  const grounds = { ...judged, basis, record, leapTable, ...beside };
+  const isListInVain =
+    record?.recorded === false &&
+    record.because === 'LIST_NOT_GIVEN' &&
+    files.every((file) => findingsWithin(cover, query, file, BEST_RECORD).inForce.length > 0);
+  const grounds = { ...judged, basis, record: isListInVain ? null : record, leapTable, ...beside };
   const outcome = (reasons: readonly Reason[]): Outcome => {
     const causes = doubt ? doubtReasons(doubt, leapTable) : reasons;
     return {
@@ -300,7 +307,7 @@ function answerWithin(cover: Cover, query: Query): Outcome {
       facts: factsWithin(cover, record, doubts),
     };
   };
-  if (record?.recorded !== false) {
+  if (record?.recorded !== false || isListInVain) {
     const found = outcome(coveredReasons({ ...judged, record }));
     if (!mayBeSparedByGapProof(doubts)) return found;
     return { ...found, reasons: [{ code: 'GET_GAP_PROOF' }, ...found.reasons] };

@@ -1,6 +1,7 @@
 /** Tests `taactl check --evidence ADDRESS` with a web server that works correctly. */
 
 import { execFile } from 'node:child_process';
+import { createPublicKey } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
@@ -210,6 +211,35 @@ for (const status of [403, 404])
     faults.clear();
     t.deepEqual(await site.check(address), YES);
   });
+
+test('nobody is sent for a missing list if no record could lift the doubt', async (t) => {
+  const site = await publishedSite(t, { records: true });
+  site.addDoubt();
+  await site.publish();
+  const { address, faults } = await serveFolder(t, site.www);
+  faults.set(site.list, (response) => response.writeHead(403).end());
+  const withoutList = await site.check(address);
+  t.like(withoutList, { answer: 'inDoubt', next: 'askSender' });
+  const { out } = await site.run([site.invoices, '--evidence', address, '--genesis-hash', site.fingerprint]);
+  t.notRegex(out, /\blists?\b/);
+  faults.clear();
+  t.deepEqual(await site.check(address), withoutList);
+});
+
+test('a missing list is asked for if its record could lift the doubt of a theft', async (t) => {
+  const key = newUnitKey();
+  const site = await publishedSite(t, { records: true, key });
+  const { tsa } = site.scene;
+  const spki = new Uint8Array(createPublicKey(key).export({ type: 'spki', format: 'der' }));
+  const uses = { units: [tsa.device], node: null, retired: null };
+  tsa.order({ command: 'compromiseKey', spki, since: null, uses, reason: 'stolen' });
+  await site.publish();
+  const { address, faults } = await serveFolder(t, site.www);
+  faults.set(site.list, (response) => response.writeHead(403).end());
+  t.like(await site.check(address), { answer: 'inDoubt', next: 'fetchLists' });
+  faults.clear();
+  t.like(await site.check(address), { answer: 'yes' });
+});
 
 test('a cached list that lacks the token is asked for again', async (t) => {
   const site = await publishedSite(t, { records: true });
