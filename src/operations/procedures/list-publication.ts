@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { ListAnchors } from '../auditor/evidence/lists/anchored-lists.js';
 import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js';
 import { listFileOfHour, windowStartAfter } from '../auditor/evidence/lists/token-lists.js';
@@ -10,7 +10,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
 import { writePublicFile } from '#platform/files/atomic-file.js';
 import { HOUR } from '#base/time/types.js';
-import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import type { Genesis } from '#evidence/genesis.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import {
@@ -19,12 +19,15 @@ import {
   isHourSettled,
   listFileName,
   periodOfHour,
-  verifyTokenLists,
+  tokenListsVerifier,
   type TokenListsFile,
 } from '#evidence/moment/list-file.js';
 import { recordingKeysIn } from '#evidence/token-lists.js';
 import { commonOf } from '#state-machine/records/index.js';
 import { findRecords, timeAt, type Log, type FetchedCheckpoint } from '../cluster-client/log/log.js';
+
+/** A search costs a node far more than an empty file costs the publisher. A TSA that is never idle pays one more search for so many files. */
+const HOURS_PER_SEARCH = 24;
 
 export interface PublishedLists {
   /** The hourly files that this run wrote. */
@@ -53,14 +56,13 @@ export const listFilesOf = async (directory: string, device: string): Promise<re
 /** The hourly list files of the log up to one published checkpoint. */
 export class HourlyLists {
   readonly #log: Log;
-  readonly #trust: BundleTrust;
   readonly #published: FetchedCheckpoint;
   readonly #anchors: ListAnchors;
-  readonly #verifier = cachingVerifier(nodeVerifier);
+  readonly #verify: ReturnType<typeof tokenListsVerifier>;
 
   constructor(log: Log, genesis: Genesis, published: FetchedCheckpoint) {
     this.#log = log;
-    this.#trust = trustOfGenesis(genesis);
+    this.#verify = tokenListsVerifier(trustOfGenesis(genesis), cachingVerifier(nodeVerifier));
     this.#published = published;
     this.#anchors = new ListAnchors(log);
   }
@@ -72,18 +74,56 @@ export class HourlyLists {
     hour: number,
     service?: string,
   ): Promise<{ readonly isOversized: boolean }> {
-    const name = listFileName(device, hour);
-    const published = this.#published;
-    const whole = await listFileOfHour(this.#log, device, hour, published, this.#anchors, service);
+    const whole = await listFileOfHour(this.#log, device, hour, this.#published, this.#anchors, service);
     // A file that names no hour reads "list not given", and spares later runs the search.
-    const file = whole ?? encodeTokenListsFile({ ...checkpointFields(published), device, records: [] });
-    const verified = verifyTokenLists(decodeTokenListsFile(file), this.#trust, this.#verifier);
+    await this.#store(join(directory, listFileName(device, hour)), whole ?? this.#emptyFile(device));
+    return { isOversized: whole === null };
+  }
+
+  /**
+   * Writes the files of some hours. If none has a list, as after an outage, one search shows that for all.
+   * @returns the hours whose lists do not fit into a file
+   * @throws RpcError; ProofError
+   */
+  async writeAll(directory: string, device: string, hours: readonly number[]): Promise<readonly number[]> {
+    if (hours.length > 1 && !(await this.#hasLists(device, hours))) {
+      await this.#writeEmpty(directory, device, hours);
+      return [];
+    }
+    const oversized: number[] = [];
+    for (const hour of hours)
+      if ((await this.write(directory, device, hour)).isOversized) oversized.push(hour);
+    return oversized;
+  }
+
+  async #hasLists(device: string, hours: readonly number[]): Promise<boolean> {
+    const from = periodOfHour(Math.min(...hours)).earliest;
+    const to = periodOfHour(Math.max(...hours)).latest;
+    const search = { filter: { type: 'tokenList', device }, tokens: { from, to }, end: this.#published.size };
+    return (await findRecords(this.#log, { ...search, limit: 1 })).length > 0;
+  }
+
+  /** The files are written together, so that the disk can combine their syncs. */
+  async #writeEmpty(directory: string, device: string, hours: readonly number[]): Promise<void> {
+    const writes = hours.map((hour) =>
+      this.#store(join(directory, listFileName(device, hour)), this.#emptyFile(device, hour)),
+    );
+    // After a failure, no write may outlast the folder's lock.
+    await Promise.allSettled(writes);
+    await Promise.all(writes);
+  }
+
+  #emptyFile(device: string, hour?: number): Uint8Array {
+    return encodeTokenListsFile({ ...checkpointFields(this.#published), device, hour, records: [] });
+  }
+
+  async #store(path: string, file: Uint8Array): Promise<void> {
+    const verified = this.#verify(decodeTokenListsFile(file));
     if (!verified.ok)
       throw new ProofError(
-        `${name} does not verify with this genesis, and is not published: ${verified.message}`,
+        `${basename(path)} does not verify with this genesis, and is not published: ${verified.message}`,
       );
-    await writePublicFile(join(directory, name), file);
-    return { isOversized: whole === null };
+    await writePublicFile(path, file);
   }
 
   /** See `ListAnchors.servicesOf`. @throws RpcError */
@@ -112,20 +152,22 @@ export async function publishLists(
       : endedAt + 2n * HOUR;
   const existing = new Set(await listFilesOf(directory, device));
   const lists = new HourlyLists(log, genesis, published);
-  const result = { newLists: 0, oversizedLists: [] as string[] };
   // Cluster time is zero until a clock has served, and no token can be listed before that.
-  if (now === 0n) return result;
+  if (now === 0n) return { newLists: 0, oversizedLists: [] };
   const recorded = (await recordingSince(log, device, published.size)) ?? now;
   const since = recorded > 0n ? recorded : await firstClusterTime(log, published.size);
+  const missing: number[] = [];
   // The hour before covers the difference between TAI and UTC.
   for (let hour = Number(since / HOUR) - 1; isHourSettled(hour, now, windowStart); hour++) {
     const name = listFileName(device, hour);
-    if (existing.has(name) && statSync(join(directory, name)).size > 0) continue;
-    const { isOversized } = await lists.write(directory, device, hour);
-    result.newLists += 1;
-    if (isOversized) result.oversizedLists.push(name);
+    if (!existing.has(name) || statSync(join(directory, name)).size === 0) missing.push(hour);
   }
-  return result;
+  const oversized: number[] = [];
+  for (let first = 0; first < missing.length; first += HOURS_PER_SEARCH)
+    oversized.push(
+      ...(await lists.writeAll(directory, device, missing.slice(first, first + HOURS_PER_SEARCH))),
+    );
+  return { newLists: missing.length, oversizedLists: oversized.map((hour) => listFileName(device, hour)) };
 }
 
 /** The genesis, at leaf 0, bears the time at which it was written. */
