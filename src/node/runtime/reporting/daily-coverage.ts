@@ -33,7 +33,7 @@ const SCHEDULING = { name: 'scheduling the coverage statements', consequence: 'T
 export class DailyCoverage {
   readonly #core: NodeCore;
   readonly #timer = setInterval(
-    () => void this.#poll().catch((error: unknown) => this.#core.faults.report(SCHEDULING, error)),
+    () => void this.poll().catch((error: unknown) => this.#core.faults.report(SCHEDULING, error)),
     POLL_MS,
   );
   readonly #closed = new AbortController();
@@ -50,7 +50,8 @@ export class DailyCoverage {
     clearInterval(this.#timer);
   }
 
-  async #poll(): Promise<void> {
+  /** Derives the days that are due, unless a derivation is running. */
+  async poll(): Promise<void> {
     const due = this.#isBusy ? null : this.#core.stateMachine.dueCoverage();
     if (due === null || !this.#isTurn(due) || !isUpToDate(this.#core)) return;
     const task = [due.day, ...due.devices].join();
@@ -62,6 +63,8 @@ export class DailyCoverage {
       at: performance.now() + (result === null || result.status === 'accepted' ? RETRY_MS : SOON_MS),
     };
     this.#isBusy = false;
+    // After an outage the next day is due as soon as this one is confirmed, and a month would otherwise take 30 polls.
+    if (result?.status === 'accepted' && !this.#closed.signal.aborted) await this.poll();
   }
 
   #isTurn({ day }: DueCoverage): boolean {
