@@ -121,7 +121,7 @@ async function control(directory: string, waits: boolean, lever: LabControl | un
   try {
     if (waits) await waitForLaboratory(directory);
     if (lever === undefined) return 0;
-    const story = await pullLever(directory, lever);
+    const story = await pullLever(directory, lever, (activity) => process.stderr.write(`${activity}\n`));
     print(story === null ? 'That is so already.' : joinMessages(story.sentences).en);
     if (story?.ending === 'overtaken') throw new Error('another lever was pulled before the effect was seen');
     return story?.ending === 'wrong' ? 1 : 0;

@@ -46,6 +46,11 @@ const REFERENCE_ERROR = -200n * NS_PER_MS;
 const SCENARIO_TIMEOUT_MS = 600_000;
 const NARRATIONS_KEPT = 20;
 
+const AWAITING_AUDITS: Bilingual = {
+  en: 'Waiting until the newest tokens are on record …',
+  ja: '直近のトークンが記録されるのを待っています…',
+};
+
 const actions: Readonly<Record<SimpleControl, (lab: Laboratory) => unknown>> = {
   'stop-node': ({ cluster }) => cluster.process(STOPPED_NODE).kill(),
   'start-node': ({ cluster }) => cluster.launch(STOPPED_NODE),
@@ -174,7 +179,7 @@ export class LabControls {
     await this.#endWatch();
     this.#watch = new AbortController();
     const number = (this.#narrations[0]?.number ?? 0) + 1;
-    const begun: ControlNarration = { number, lever, ending: 'watching', sentences: [] };
+    const begun: ControlNarration = { number, lever, ending: 'watching', sentences: [], activity: null };
     this.#narrations = [begun, ...this.#narrations].slice(0, NARRATIONS_KEPT);
     this.#watching = this.#follow(lever, before, this.#watch.signal);
     return null;
@@ -222,10 +227,17 @@ export class LabControls {
   async #runScenario(lever: Exclude<LabControl, SimpleControl>, ended: AbortSignal): Promise<void> {
     const signal = AbortSignal.any([ended, AbortSignal.timeout(SCENARIO_TIMEOUT_MS)]);
     const tell = (step: Bilingual): void => this.#add({ ending: 'watching', sentences: [step] });
+    const begin = (activity: Bilingual): void => this.#begin(activity);
+    begin(AWAITING_AUDITS);
     // Wait first, because a scenario may skip days. A token that is not on record before such a skip could
     // never be recorded.
     await waitForAudits(this.#lab, signal);
-    this.#add(await scenarios[lever](this.#lab, { tell, signal }));
+    this.#add(await scenarios[lever](this.#lab, { tell, begin, signal }));
+  }
+
+  #begin(activity: Bilingual): void {
+    this.#updateNewest({ activity });
+    if (!this.#isClosed) this.#print(activity.en);
   }
 
   #add({ ending, sentences }: Narration): void {
@@ -233,8 +245,13 @@ export class LabControls {
   }
 
   #narrate(narration: Narration): void {
-    this.#narrations = this.#narrations.map((entry, at) => (at === 0 ? { ...entry, ...narration } : entry));
-    if (narration.ending !== 'watching' && !this.#isClosed)
-      this.#print(`\n${narration.sentences.map(({ en }) => en).join('\n')}\n`);
+    this.#updateNewest(narration);
+    if (narration.ending === 'watching') return;
+    this.#updateNewest({ activity: null });
+    if (!this.#isClosed) this.#print(`\n${narration.sentences.map(({ en }) => en).join('\n')}\n`);
+  }
+
+  #updateNewest(change: Partial<ControlNarration>): void {
+    this.#narrations = this.#narrations.map((entry, at) => (at === 0 ? { ...entry, ...change } : entry));
   }
 }

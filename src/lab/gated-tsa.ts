@@ -32,6 +32,8 @@ import { createUnit, type TimeStampingUnit } from './rfc3161/unit.js';
 interface StartedTsa {
   readonly device: RegisteredClient;
   readonly server: TimeStampServer;
+  readonly agentFile: string;
+  readonly onClient: (client: TsaClient) => void;
 }
 
 export class GatedTsa {
@@ -53,7 +55,7 @@ export class GatedTsa {
     return `http://127.0.0.1:${this.#port}/`;
   }
 
-  /** @param onClient is given the agent's SDK client before its first event */
+  /** @param onClient is given the SDK client of each agent before its first event */
   async start(device: RegisteredClient, onClient: (client: TsaClient) => void): Promise<void> {
     const directory = dirname(device.files.certificate);
     const cluster = this.#cluster;
@@ -62,8 +64,8 @@ export class GatedTsa {
     // Before the first audit, because a token is tied to the units that the audit before it names.
     if (client.units.length === 0) await addUnit(cluster, device, unit, client.lastSequence === 0n);
     const server = await startTimeStampServer({ unit, now: () => this.now() });
-    this.#started = { device, server };
-    const file = join(directory, 'agent.yaml');
+    const agentFile = join(directory, 'agent.yaml');
+    this.#started = { device, server, agentFile, onClient };
     const settings = {
       directory,
       genesis: cluster.files.genesisFile,
@@ -74,14 +76,25 @@ export class GatedTsa {
       ntp: `127.0.0.1:${this.#port}`,
       gate: { listen: `127.0.0.1:${this.#port}`, tsa: server.url },
     };
-    writeFileSync(file, stringify(settings));
-    this.#agent = new Agent(readAgentConfig(file), {
+    writeFileSync(agentFile, stringify(settings));
+    await this.startAgent();
+  }
+
+  /** Starts the agent, also after `stopAgent`. A new agent has no time until the nodes tell it one. */
+  async startAgent(): Promise<void> {
+    const { device, agentFile, onClient } = this.#running;
+    this.#agent = new Agent(readAgentConfig(agentFile), {
       // The laboratory prints the audits itself.
       log: () => undefined,
       fatal: (error) => this.#print(`the agent of ${device.name} has failed: ${errorText(error)}`),
     });
     onClient(this.#agent.client);
     await this.#agent.startThreads();
+  }
+
+  /** The agent first puts its last tokens on record. */
+  async stopAgent(): Promise<void> {
+    await this.#agent?.stop();
   }
 
   /** Sends a time-stamp request through the gate, as a visitor would. */
@@ -117,7 +130,7 @@ export class GatedTsa {
   }
 
   async close(): Promise<void> {
-    await this.#agent?.stop();
+    await this.stopAgent();
     await this.#started?.server.close();
   }
 

@@ -18,7 +18,7 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { readOutline } from './cluster-files.js';
 import { LabSite } from './coverage/site.js';
 import { GatedTsa } from './gated-tsa.js';
-import { LabCluster } from './lab-cluster.js';
+import { LabCluster, type RegisteredClient } from './lab-cluster.js';
 import { LabLink } from './lab-link.js';
 import { LabTime } from './lab-time.js';
 import { LabTsa } from './lab-tsa.js';
@@ -82,7 +82,11 @@ export class Laboratory {
   readonly createdAt: TaiNs;
   /** Whether the clock of the second TSA shows the true time. */
   isTsaRight = false;
+  /** How long `startNodes` last took, which shows how busy this machine is. */
+  lastStartMs = 0;
   readonly #print: (line: string) => void;
+  /** Null until the second TSA is registered. */
+  #wrongDevice: RegisteredClient | null = null;
 
   private constructor(
     cluster: LabCluster,
@@ -156,12 +160,13 @@ export class Laboratory {
       const released = await this.releaseClocks('the laboratory starts again').catch(() => []);
       if (released.length > 0) this.#print(`released the clocks of ${released.join(', ')}, which were held`);
     }
+    this.lastStartMs = performance.now() - begun;
   }
 
   /** Registers and starts the two TSAs. */
   async startTsas(): Promise<void> {
     await this.#waitForClocks();
-    const { cluster, time } = this;
+    const { cluster } = this;
     const [honest, wrong] = await Promise.all([
       cluster.register(this.honest.observation.name),
       cluster.register(this.wrong.observation.name),
@@ -169,11 +174,30 @@ export class Laboratory {
     this.#print(
       `tsa-honest has the right time; tsa-wrong is ${WRONG_BY / NS_PER_MS} ms ahead on purpose, so its audits must fail:`,
     );
+    this.#wrongDevice = wrong;
+    this.#connectWrongTsa();
+    await this.gate.start(honest, (client) => this.honest.run(client));
+  }
+
+  #connectWrongTsa(): void {
+    if (this.#wrongDevice === null) return;
     const software = 'taa laboratory';
     // This TSA has its own clock, which is not synchronised to the cluster.
-    const now = (): TaiNs => taiNs(time.now() + (this.isTsaRight ? 0n : WRONG_BY));
-    this.wrong.run(cluster.connectTsa(wrong, { software, clock: { timescale: 'tai', now } }));
-    await this.gate.start(honest, (client) => this.honest.run(client));
+    const now = (): TaiNs => taiNs(this.time.now() + (this.isTsaRight ? 0n : WRONG_BY));
+    this.wrong.run(
+      this.cluster.connectTsa(this.#wrongDevice, { software, clock: { timescale: 'tai', now } }),
+    );
+  }
+
+  /** Shuts both TSAs down, and starts them again after `work`, even if that fails. */
+  async whileTsasAreOff<T>(work: () => Promise<T>): Promise<T> {
+    await Promise.all([this.gate.stopAgent(), this.wrong.close()]);
+    try {
+      return await work();
+    } finally {
+      this.#connectWrongTsa();
+      await this.gate.startAgent();
+    }
   }
 
   /** Waits for the clocks to synchronise. Nodes refuse audits until then, and a refusal should not be a newcomer's first sight. */

@@ -15,7 +15,8 @@ import { subscriberOf } from './lab-cluster.js';
 import type { Laboratory } from './laboratory.js';
 import { listOf } from './messages.js';
 import { certificateSince, recordsIn, type LabObservation } from './watching/observation.js';
-import { pollUntil, waitForArrival, type SkipMonitor } from './skipped-time/time-skip.js';
+import { jump } from './skipped-time/jump.js';
+import { pollUntil, type SkipMonitor } from './skipped-time/time-skip.js';
 import { findRecords } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
 
@@ -35,24 +36,23 @@ export function skipTarget(now: bigint, reportDay: number): bigint {
  */
 export async function endMonth(lab: Laboratory, monitor: SkipMonitor): Promise<Narration> {
   const { cluster, time } = lab;
-  const { tell, signal } = monitor;
+  const { begin, signal } = monitor;
   const { table } = time;
   const today = posixNsFromTai(time.now(), table) / NS_PER_S;
   const { value: policy } = await cluster.operator.call('GetPolicy', {});
   const arrival = taiFromPosixNs(skipTarget(today, policy.reportDay) * NS_PER_S, table);
   const before = await lab.observe();
-  // A running clock would take the skip for a fault of its own, and put its last ten minutes of certificates in doubt.
-  await Promise.all(cluster.names.map((node) => cluster.process(node).stop()));
-  await time.skipTo(arrival);
   const name = formatMonth(monthAt(today));
   const day = formatUtc(arrival, table).slice(0, 10);
-  tell({
-    en: `The nodes were stopped, and start again on ${day}, when the reports on ${name} are due. From now on the laboratory’s calendar is ahead of this computer’s.`,
-    ja: `全ノードを止め、実験環境の日時を ${name} の月次レポートを作成する ${day} まで進めて、起動し直します。以後はこのコンピュータの時計より先に進んだままになります。`,
+  const announcement = {
+    en: `The TSAs and the nodes were stopped, and start again on ${day}, when the reports on ${name} are due.`,
+    ja: `TSA と全ノードを止め、${name} の月次レポートを作成する ${day} まで日時を進めて、起動し直します。`,
+  };
+  const arrived = await jump(lab, arrival, announcement, monitor);
+  begin({
+    en: 'Waiting for the nodes to make and confirm the reports …',
+    ja: 'ノードによるレポートの作成と確認を待っています…',
   });
-  signal.throwIfAborted();
-  await lab.startNodes();
-  const arrived = await waitForArrival(lab, arrival, monitor);
   const subscriber = subscriberOf(before.honest.name);
   const confirmers = (now: LabObservation): Promise<readonly string[]> =>
     confirmersOf(lab, { subscriber, month: name, start: recordsIn(before), end: recordsIn(now) });

@@ -27,11 +27,12 @@ import type { Bilingual } from '#base/language.js';
 const wordOf = (answer: Shown<RowAnswer>): Bilingual => headwords[answer][1];
 
 /** Has no timeout of its own. @throws the signal's reason, or Error if the TSA does not record its tokens */
-export async function stealKey(lab: Laboratory, { tell, signal }: SkipMonitor): Promise<Narration> {
+export async function stealKey(lab: Laboratory, { tell, begin, signal }: SkipMonitor): Promise<Narration> {
   const { cluster, gate } = lab;
   const stolen = gate.unit;
   if (!(await gate.isRecording()))
     throw new Error('the TSA of this laboratory does not record its tokens; start a new laboratory');
+  begin({ en: 'Stamping two invoices …', ja: '2 通の請求書にタイムスタンプを付与しています…' });
   const { genuine, posixNs } = await stampGenuine(lab, signal);
   const forged = await stampedPdf((request) => answerTimeStampRequest(request, stolen, posixNs), '', 90_000);
   if (forged === null) throw new Error('the forged invoice got no stamp');
@@ -47,6 +48,7 @@ export async function stealKey(lab: Laboratory, { tell, signal }: SkipMonitor): 
     ja: `TSA が 10,000 円の請求書にタイムスタンプを付与しました。その後、鍵を盗んだ者が同じ時刻にさかのぼって、90,000 円の請求書にタイムスタンプを付与しました。盗難にはまだ誰も気づいていませんが、偽造トークンは記録にありません。判定は「${wordOf(unreported).ja}」です。`,
   });
 
+  begin({ en: 'Replacing the key, and reporting the theft …', ja: '鍵を交換し、盗難を届け出ています…' });
   // The new key comes first, so that a laboratory that is stopped in between can start again.
   await gate.replaceUnit(() => waitForAudits(lab, signal));
   const key = { spki: spkiOf(stolen.key), certificate: stolen.certificate };

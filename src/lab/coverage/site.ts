@@ -9,6 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { coverageChoices } from '#operations/auditor/coverage/records.js';
 import { versionFor } from '#state-machine/orders/index.js';
 import { nodeVerifier } from '#base/crypto.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
 import { selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
 import { publishCoverage, type PublishedCoverage } from '#operations/procedures/coverage-publication.js';
@@ -87,6 +88,13 @@ export class LabSite {
     if (recordingKeys.length > 0) await cluster.order({ ...order, command: 'setListPublication' });
     await cluster.order(order);
     this.outdate();
+  }
+
+  async hasOptedIn(): Promise<boolean> {
+    const cluster = this.#cluster;
+    const { device } = selectDevice(await cluster.retry(() => fetchClients(cluster.operator)), this.#tsa);
+    const choices = await cluster.retry(() => coverageChoices(openLog(cluster.operator)));
+    return choices.get(device)?.isPublic === true;
   }
 
   close(): void {

@@ -52,9 +52,11 @@ async function runLeapSecond(lab: Laboratory, { note }: DrillContext, withinMs: 
   const tell = ({ en }: Bilingual): void => note(en);
   await lab.startNodes();
   await lab.startTsas();
-  const passage = await passLeapSecond(lab, { tell, signal }).catch((error: unknown) => {
-    throw signal.aborted ? drillFailed(`waited ${withinMs / 1000} s in vain for the laboratory`) : error;
-  });
+  const passage = await passLeapSecond(lab, { tell, begin: () => undefined, signal }).catch(
+    (error: unknown) => {
+      throw signal.aborted ? drillFailed(`waited ${withinMs / 1000} s in vain for the laboratory`) : error;
+    },
+  );
   const { ending, sentences } = narrateLeapSecond(passage);
   if (ending === 'wrong') throw drillFailed(joinMessages(sentences).en);
   sentences.forEach(tell);

@@ -21,19 +21,16 @@ import {
   type SeenCertificate,
   type LabObservation,
 } from '../watching/observation.js';
-import {
-  installLeapList,
-  isHeld,
-  pollUntil,
-  waitForArrival,
-  type SkipMonitor,
-} from '../skipped-time/time-skip.js';
+import { jump } from '../skipped-time/jump.js';
+import { installLeapList, isHeld, pollUntil, type SkipMonitor } from '../skipped-time/time-skip.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { findRecords } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
 
-/** How many seconds before the leap second each attempt skips to. If a busy machine misses one, the next month gets a longer lead. */
-const LEADS_S = [15n, 45n, 135n] as const;
+/** The time that the TSAs need to start and to be audited. */
+const AUDITS_LEAD_S = 12;
+/** If a busy machine misses a leap second, the next month gets a longer lead. */
+const LEAD_FACTORS = [1n, 2n, 4n] as const;
 /** For this long after the leap second the clocks ignore the reference, which cannot represent these instants. */
 const REFERENCE_BLACKOUT = 6n * NS_PER_S;
 /** The latest leap second, counted from the laboratory's creation. Its certificates are valid for a year. */
@@ -51,8 +48,8 @@ const lastOf = ({ entries }: LeapTable): LeapEntry => entries.at(-1) ?? entries[
  */
 export async function passLeapSecond(lab: Laboratory, monitor: SkipMonitor): Promise<LeapPassage> {
   await pollUntil(lab, monitor.signal, ({ honest }) => honest.mayIssue);
-  for (const seconds of LEADS_S) {
-    const lead = seconds * NS_PER_S;
+  for (const factor of LEAD_FACTORS) {
+    const lead = factor * shortestLead(lab);
     const table = withNextLeap(lab.time.table, taiNs(lab.time.now() + lead));
     await announce(lab, table, monitor);
     const before = await approach(lab, lastOf(table), lead, monitor);
@@ -65,7 +62,16 @@ export async function passLeapSecond(lab: Laboratory, monitor: SkipMonitor): Pro
   throw new Error('no certificate was issued in the minutes before any of three leap seconds');
 }
 
-async function announce(lab: Laboratory, table: LeapTable, { tell, signal }: SkipMonitor): Promise<void> {
+/** How long before the leap second the laboratory arrives. Its nodes may need 50 % longer to start than last time. */
+const shortestLead = ({ lastStartMs }: Laboratory): bigint =>
+  BigInt(Math.ceil((1.5 * lastStartMs) / 1000) + AUDITS_LEAD_S) * NS_PER_S;
+
+async function announce(
+  lab: Laboratory,
+  table: LeapTable,
+  { tell, begin, signal }: SkipMonitor,
+): Promise<void> {
+  begin({ en: 'Announcing the leap second …', ja: 'うるう秒を予告しています…' });
   await installLeapList(lab, table, signal);
   const day = formatUtc(taiNs(lastOf(table).sinceTai - 1n), table).slice(0, 10);
   tell({
@@ -79,20 +85,19 @@ async function approach(
   lab: Laboratory,
   leap: LeapEntry,
   lead: bigint,
-  { tell, signal }: SkipMonitor,
+  monitor: SkipMonitor,
 ): Promise<LabObservation | null> {
   const begins = leap.sinceTai - NS_PER_S;
   const arrival = taiNs(begins - lead);
-  await lab.time.skipTo(arrival);
-  tell({
-    en: `The laboratory skipped to ${lead / NS_PER_S} s before it, so the clocks must start afresh. From now on its calendar is ahead of this computer’s.`,
-    ja: `実験環境の日時をその ${lead / NS_PER_S} 秒前まで進めたため、時計は時刻を取り直します。以後はこのコンピュータの時計より先に進んだままになります。`,
-  });
+  const announcement = {
+    en: `The TSAs and the nodes were stopped, and start again ${lead / NS_PER_S} s before the leap second.`,
+    ja: `TSA と全ノードを止め、うるう秒の ${lead / NS_PER_S} 秒前まで日時を進めて、起動し直します。`,
+  };
+  const arrived = await jump(lab, arrival, announcement, monitor);
   const isLate = (): boolean => lab.time.now() >= begins;
-  const arrived = await waitForArrival(lab, arrival, { tell, signal }, isLate);
   const before = await pollUntil(
     lab,
-    signal,
+    monitor.signal,
     (observation) => isLate() || isAuditedSince(arrived, observation),
   );
   return isLate() ? null : before;
@@ -107,8 +112,9 @@ async function cross(
   lab: Laboratory,
   table: LeapTable,
   before: LabObservation,
-  { signal }: SkipMonitor,
+  { begin, signal }: SkipMonitor,
 ): Promise<LeapPassage> {
+  begin({ en: 'Watching the clocks pass midnight …', ja: '日付が変わる前後の時計を観察しています…' });
   const leap = lastOf(table);
   const certificates: SeenCertificate[] =
     before.honest.certificate === null ? [] : [before.honest.certificate];

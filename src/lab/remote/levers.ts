@@ -65,8 +65,16 @@ export async function waitForLaboratory(directory: string): Promise<void> {
   );
 }
 
-/** Resolves once the laboratory has observed the effect. @returns null if the lever is in that position already */
-export async function pullLever(directory: string, lever: LabControl): Promise<Narration | null> {
+/**
+ * Resolves once the laboratory has observed the effect.
+ * @param onActivity is told each new thing that the laboratory is seen doing meanwhile
+ * @returns null if the lever is in that position already
+ */
+export async function pullLever(
+  directory: string,
+  lever: LabControl,
+  onActivity: (line: string) => void,
+): Promise<Narration | null> {
   const {
     offers,
     stories: [previous],
@@ -82,9 +90,13 @@ export async function pullLever(directory: string, lever: LabControl): Promise<N
     const { blocker } = await ask(directory, useControl, { lever });
     return blocker && new Error(`${lever} cannot be pulled now. ${blocker.en}`);
   });
+  let told = '';
   return poll(EFFECT_TIMEOUT_MS, async () => {
     const { stories } = await ask(directory, labState, {});
     const story = stories.find((each) => each.lever === lever && each.number > (previous?.number ?? 0));
+    const activity = story?.activity?.en ?? told;
+    if (activity !== told) onActivity(activity);
+    told = activity;
     return story === undefined || story.ending === 'watching'
       ? new Error(`${lever} was pulled, but has shown no effect`)
       : story;

@@ -102,7 +102,7 @@ async function pictureConsole({ cluster, honest }: Laboratory): Promise<void> {
 async function picturePublicPage(lab: Laboratory, sample: string): Promise<void> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   // An answer is provisional for the first days.
-  await skipUntilCovered(lab, { tell: () => undefined, signal });
+  await skipUntilCovered(lab, { tell: () => undefined, begin: () => undefined, signal });
   await inEachLanguage(lab.site.url, async (page, language) => {
     await page.locator('#chosen').setInputFiles(sample);
     await page.locator('#lists button').click();

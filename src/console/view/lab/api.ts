@@ -47,6 +47,8 @@ export interface ControlNarration extends Narration {
   /** A sequence number that counts the uses of controls. */
   readonly number: number;
   readonly lever: LabControl;
+  /** What a control of several steps is doing now; null for other controls, and after the end. */
+  readonly activity: Bilingual | null;
 }
 
 export interface LabNodeView {

@@ -109,10 +109,11 @@ const controlButton = ({ lever, blocker }: ControlOffer, language: Language, onC
     messages[language].levers[lever],
   );
 
-const narrationView = ({ number, ending, sentences }: ControlNarration, language: Language): Tag =>
+const narrationView = ({ number, ending, sentences, activity }: ControlNarration, language: Language): Tag =>
   h(
     'div',
     { key: String(number), class: `lab-story ${tones[ending]}` },
     badge(tones[ending], messages[language].endings[ending]),
     sentences.map((sentence) => h('p', {}, sentence[language])),
+    activity !== null && note(activity[language]),
   );

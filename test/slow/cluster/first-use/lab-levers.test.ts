@@ -30,7 +30,7 @@ test('a wrong use of --pull or --wait starts no laboratory', async (t) => {
 });
 
 test('--wait returns once the TSA stamps, and --pull once the cluster is gone, and once it certifies again', async (t) => {
-  t.timeout(600_000);
+  t.timeout(900_000);
   const directory = directoryFor(t);
   const file = join(directory, 'lab-settings.json');
   const pull = (lever: string): Promise<string> => run('--dir', directory, '--pull', lever);
@@ -60,6 +60,11 @@ test('--wait returns once the TSA stamps, and --pull once the cluster is gone, a
   t.regex(await pull('leap-second'), /^1 .*First start all nodes/);
   t.regex(await pull('start-cluster'), /^0 .*may issue again/);
   t.regex((await list()).out, /tsa-honest/);
+  t.regex(
+    await pull('skip-days'),
+    /^0 .*One node derived.*\n(.* …\n)+$/,
+    'the progress goes to standard error',
+  );
 
   await stop();
   t.false(existsSync(file));
