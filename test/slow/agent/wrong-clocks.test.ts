@@ -1,6 +1,9 @@
 /**
  * Tests that tokens which a TSA issued with a wrong clock are In doubt a month later by every way of verifying, and that its other tokens
  * get a Yes. The agents are real, and `openssl ts` is the TSA. libfaketime gives each process its clock from a file.
+ *
+ * Each token claims a time within a lease, so that only a doubt can take its Yes. A busy machine lets leases run out, so the scenes read
+ * the leases and the doubts from the cluster before they go on.
  */
 
 import { execFile } from 'node:child_process';
@@ -22,13 +25,16 @@ import { sha256 } from '#base/crypto.js';
 import { tsasPage } from '#console/routes/tsas.js';
 import { startConsole } from '#console/server.js';
 import { TOKEN_HEADER } from '#console/view/api.js';
-import { LabCluster } from '#lab/lab-cluster.js';
+import { LabCluster, subscriberOf } from '#lab/lab-cluster.js';
 import { freePorts } from '#lab/ports.js';
 import { connect, type ConnectOptions } from '#sdk/index.js';
-import { DAY, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '#base/time/leap-table.js';
+import { DAY, NS_PER_MS, NS_PER_S, durNs, taiNs } from '#base/time/types.js';
+import { OPEN_END } from '#evidence/doubts/doubt.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { AgentProcess, post, writeAgentFiles } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
+import { unbrokenLease } from '../../support/cluster/leases.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
@@ -36,13 +42,19 @@ import { taactl } from '../../support/taactl/run.js';
 import { makeUnit } from '../../support/tsa/real-tsas.js';
 import { libfaketime } from '../../support/years/production-cluster.js';
 
+type Answer = 'yes' | 'inDoubt';
+
 const step =
   hasOpenssl && libfaketime !== undefined ? test.serial : needs('OpenSSL and libfaketime', test.serial.skip);
 const TIMEOUT_MS = 600_000;
+/** How far the time of a token in whole seconds reaches to either side, with its accuracy. */
+const TOKEN_REACH = 3n * NS_PER_S;
+/** With all its margins, a doubt begins less than this before the time that the wrong clock would have written at the last pass. */
+const DOUBT_MARGIN = 10n * NS_PER_S;
 const base = mkdtempSync(join(tmpdir(), 'taa-wrong-clocks-'));
 const ends: (() => unknown)[] = [];
 const identities = new Map<string, ConnectOptions['tls']>();
-const stamps: { device: string; file: string; at: string; answer: 'yes' | 'inDoubt' }[] = [];
+const stamps: { device: string; file: string; at: string; answer: Answer }[] = [];
 let cluster: LabCluster;
 
 test.after.always(async () => {
@@ -54,6 +66,20 @@ async function operator(...args: string[]): Promise<string> {
   const { code, out, err } = await commandLine(cluster)(...args);
   if (code !== 0) throw new Error(out + err);
   return out;
+}
+
+/** All instants are TAI ns. */
+const now = (): bigint => cluster.hostClock().now() ?? 0n;
+
+const isoOf = (time: bigint): string =>
+  new Date(Number(posixNsFromTai(taiNs(time), builtinLeapTable) / NS_PER_MS)).toISOString();
+
+const untilAfter = (time: bigint): Promise<void> => until(isoOf(time), () => now() > time);
+
+/** @returns null if the response has no token */
+function timeIn(response: Uint8Array): bigint | null {
+  const token = readResponse(response);
+  return token.kind === 'token' ? taiFromPosixNs(token.from, builtinLeapTable) : null;
 }
 
 /** A TSA with a subscriber and a clock of its own. */
@@ -74,13 +100,13 @@ async function startTsa(name: string, intervalS: bigint, signingMs = 0) {
     FAKETIME_FORCE_MONOTONIC_FIX: '0',
   };
   let requests = 0;
-  const reply = async (query: Buffer): Promise<Buffer> => {
+  const reply = async (query: Uint8Array, clockEnv: object = {}): Promise<Buffer> => {
     const file = `${requests++}.tsq`;
     writeFileSync(join(directory, file), query);
     const args = `ts -reply -config unit.cnf -signer unit.pem -inkey unit.key -queryfile ${file}`.split(' ');
     const { stdout } = await promisify(execFile)('openssl', args, {
       cwd: directory,
-      env,
+      env: { ...env, ...clockEnv },
       encoding: 'buffer',
     });
     return sleep(signingMs, stdout);
@@ -97,27 +123,33 @@ async function startTsa(name: string, intervalS: bigint, signingMs = 0) {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   ends.push(() => server.close().closeAllConnections());
-  const { pem, files } = cluster.files.enrol('client', name);
+  const interval = durNs(intervalS * NS_PER_S);
+  const { pem, device } = await cluster.register(name, { interval, lease: durNs(3n * interval) });
   identities.set(name, pem);
-  await operator(
-    'client',
-    'register',
-    '--client-cert',
-    files.certificate,
-    '--subscriber',
-    name,
-    '--interval',
-    `${intervalS}s`,
-    '--lease',
-    `${3n * intervalS}s`,
-  );
   await operator('client', 'add-unit', name, certificate);
   await operator('coverage', 'enable', name, '--reason', 'test');
   const state = () => readTokenState(directory);
+  const lease = () => unbrokenLease(cluster, device);
+  const doubts = async () => {
+    const { value } = await cluster.operator.call('ListDoubts', {});
+    const isOwn = ({ devices }: (typeof value.doubts)[number]): boolean => devices.includes(device);
+    return { inForce: value.doubts.filter(isOwn), proposed: value.proposed.filter(isOwn) };
+  };
+  /** The end of the newest token that must get a Yes. */
+  let goodUntil = 0n;
+  const keep = (document: string, response: Buffer, time: bigint, answer: Answer): void => {
+    const file = join(directory, document);
+    writeFileSync(file, document);
+    writeFileSync(`${file}.tsr`, response);
+    stamps.push({ device: name, file, answer, at: isoOf(time) });
+    if (answer === 'yes') goodUntil = time + TOKEN_REACH;
+  };
   return {
     directory,
     setClock,
     state,
+    lease,
+    doubts,
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     async startAgent(settings: object, sharesClock: boolean): Promise<AgentProcess> {
       const identity = { trust: cluster.files.genesis, tls: pem, endpoints: cluster.clientEndpoints() };
@@ -127,32 +159,66 @@ async function startTsa(name: string, intervalS: bigint, signingMs = 0) {
       );
       ends.push(() => agent.kill());
       await agent.logged('OPEN');
-      // A token in whole seconds must lie wholly after the first audit.
-      await sleep(1_500);
       return agent;
     },
     async stopAgent(agent: AgentProcess): Promise<void> {
-      await sleep(1_500);
+      await untilAfter(goodUntil);
+      await until(`the doubt about ${name}`, async () => {
+        const { inForce, proposed } = await doubts();
+        return inForce.length + proposed.length > 0;
+      });
       await until('the records', () => state()?.faults.length === 0 && state()?.wrongTokens === undefined);
       agent.child.kill('SIGTERM');
       await agent.exited;
     },
-    stamp: (url: string, document: string, answer: 'yes' | 'inDoubt'): Promise<void> =>
-      until(`a token of ${name}`, async () => {
+    /**
+     * Steps the clock back into a lease, as soon as the doubt about that step will spare the good tokens.
+     * @returns what the clock reads after the step
+     */
+    async stepBack(seconds: bigint): Promise<bigint> {
+      const error = seconds * NS_PER_S;
+      let reading = 0n;
+      await until(`a lease of ${name} for ${seconds} s`, async () => {
+        const { from, until: end, lastPass } = await lease();
+        reading = now() - error;
+        const isLeased = from + TOKEN_REACH < reading && now() < end;
+        return isLeased && goodUntil < lastPass - error - DOUBT_MARGIN;
+      });
+      setClock(`-${seconds}`);
+      return reading;
+    },
+    /** Resolves when the agent has nothing left to report, and audits have given each doubt an end. */
+    async doubtsEnded(): Promise<void> {
+      await until(`the end of the doubts about ${name}`, async () => {
+        const waiting = state();
+        if (waiting?.faults.length !== 0 || waiting.wrongTokens || waiting.laterWrongTokens) return false;
+        const { inForce, proposed } = await doubts();
+        return [...inForce, ...proposed].every(({ period }) => period?.untilTaiNs !== OPEN_END);
+      });
+      await untilAfter(now() + TOKEN_REACH);
+    },
+    /** Asks until a token claims a time within a lease. @returns that time */
+    async stamp(url: string, document: string, answer: Answer, maxAge = DAY): Promise<bigint> {
+      let claimed = 0n;
+      await until(`a token of ${name}`, async () => {
+        const { from, until: end } = await lease();
+        if (now() < from + TOKEN_REACH) return false;
         const response = await post(url, queryFor(document));
-        const token = readResponse(response);
-        if (token.kind !== 'token') return false;
-        const file = join(directory, document);
-        writeFileSync(file, document);
-        writeFileSync(`${file}.tsr`, response);
-        stamps.push({
-          device: name,
-          file,
-          answer,
-          at: new Date(Number(token.from / NS_PER_MS)).toISOString(),
-        });
+        const time = timeIn(response);
+        if (time === null || now() - time > maxAge) return false;
+        if (time < from + TOKEN_REACH || end < time + TOKEN_REACH) return false;
+        keep(document, response, time, answer);
+        claimed = time;
         return true;
-      }),
+      });
+      return claimed;
+    },
+    /** The TSA signs a reading that its wrong clock has shown. By the time that `openssl` runs, the clock may be past the failed audit. */
+    async backdate(document: string, reading: bigint): Promise<void> {
+      const frozen = { TZ: 'UTC', FAKETIME: isoOf(reading).slice(0, 19).replace('T', ' ') };
+      const response = await reply(queryFor(document), frozen);
+      keep(document, response, timeIn(response) ?? 0n, 'inDoubt');
+    },
   };
 }
 
@@ -164,9 +230,8 @@ async function stepOfTheHost(name: string, intervalS: bigint, wrongUntil: string
   const tsa = await startTsa(name, intervalS);
   const agent = await tsa.startAgent({ statusFile: 'status.json' }, true);
   await tsa.stamp(tsa.url, 'before.txt', 'yes');
-  await sleep(18_000);
-  tsa.setClock('-10');
-  await tsa.stamp(tsa.url, 'backdated.txt', 'inDoubt');
+  await tsa.backdate('backdated.txt', await tsa.stepBack(10n));
+  await agent.logged('TSA_CLOCK_WRONG');
   await agent.logged(wrongUntil);
   tsa.setClock('+0');
   await tsa.stopAgent(agent);
@@ -179,16 +244,17 @@ async function bypassedGate(): Promise<void> {
   const settings = { gate: { listen, tsa: tsa.url } };
   const agent = await tsa.startAgent(settings, true);
   await tsa.stamp(`http://${listen}`, 'before.txt', 'yes');
-  await sleep(30_000);
-  tsa.setClock('-20');
-  await tsa.stamp(tsa.url, 'past-the-gate.txt', 'inDoubt');
+  const errorS = 20n;
+  await tsa.backdate('past-the-gate.txt', await tsa.stepBack(errorS));
   await agent.logged('AUDIT_FAILED');
-  await sleep(2_000);
-  agent.child.kill('SIGKILL');
-  await sleep(10_000);
-  await tsa.stamp(tsa.url, 'after-the-lease.txt', 'inDoubt');
+  await until('a doubt in force', async () => (await tsa.doubts()).inForce.length > 0);
+  await agent.kill();
+  const afterLease = (await cluster.retry(tsa.lease)).until + TOKEN_REACH;
+  await untilAfter(afterLease);
+  await tsa.backdate('after-the-lease.txt', afterLease - errorS * NS_PER_S);
   tsa.setClock('+0');
   const restarted = await tsa.startAgent(settings, true);
+  await tsa.doubtsEnded();
   await tsa.stamp(`http://${listen}`, 'after.txt', 'yes');
   await tsa.stopAgent(restarted);
 }
@@ -200,14 +266,16 @@ async function slowTsa(): Promise<void> {
     { gate: { listen, tsa: tsa.url, timeout: '4s', probe: { every: '2s' } } },
     false,
   );
-  await tsa.stamp(`http://${listen}`, 'before.txt', 'yes');
-  const stampedAt = cluster.hostClock().now() ?? 0n;
-  await until('a later round', () => (tsa.state()?.probing.trustedAt ?? 0n) > stampedAt + 8n * NS_PER_S);
-  await tsa.stamp(`http://${listen}`, 'just-before.txt', 'inDoubt');
+  const stampedAt = await tsa.stamp(`http://${listen}`, 'before.txt', 'yes');
+  await until('a later round', () => (tsa.state()?.probing.trustedAt ?? 0n) > stampedAt + DOUBT_MARGIN);
+  // The gate reports the tokens from its timeout before the last good round on, and such a round may begin until the step.
+  await tsa.stamp(`http://${listen}`, 'just-before.txt', 'inDoubt', 4n * NS_PER_S);
   // With a shorter step, the wrong clock of a slow run would reach the time of the first token, which is then rightly in doubt.
   tsa.setClock(`-${TIMEOUT_MS / 1000}`);
-  await Promise.all([sleep(5_000), agent.logged('TSA_CLOCK_WRONG').then(() => sleep(2_000))]);
+  await agent.logged('TSA_CLOCK_WRONG');
+  await until('a doubt in force', async () => (await tsa.doubts()).inForce.length > 0);
   tsa.setClock('+0');
+  await tsa.doubtsEnded();
   await tsa.stamp(`http://${listen}`, 'after.txt', 'yes');
   await tsa.stopAgent(agent);
 }
@@ -222,8 +290,8 @@ async function wrongFromTheStart(): Promise<void> {
   );
   await agent.logged('TSA_CLOCK_WRONG');
   await until('the closing command', () => !existsSync(running));
-  // This TSA ignores the command.
-  await sleep(6_000);
+  // This TSA ignores the command, until even its wrong clock is past that moment.
+  await untilAfter(now() + 6n * NS_PER_S);
   await tsa.stamp(tsa.url, 'backdated.txt', 'inDoubt');
   await tsa.stopAgent(agent);
 }
@@ -232,9 +300,7 @@ async function refusedProbes(): Promise<void> {
   const tsa = await startTsa('unprobed', 10n);
   const listen = `127.0.0.1:${(await freePorts(1)).join()}`;
   const agent = await tsa.startAgent({ gate: { listen, tsa: tsa.url, probe: { path: '/password' } } }, false);
-  await sleep(22_000);
-  tsa.setClock('-20');
-  await tsa.stamp(tsa.url, 'past-the-gate.txt', 'inDoubt');
+  await tsa.backdate('past-the-gate.txt', await tsa.stepBack(20n));
   await until('a withheld token', async () => {
     await post(`http://${listen}`, queryFor('withheld'));
     return agent.events.some(({ code }) => code === 'TOKEN_TIME_WRONG');
@@ -242,7 +308,7 @@ async function refusedProbes(): Promise<void> {
   tsa.setClock('+0');
   await tsa.stopAgent(agent);
   const probing = await tsa.startAgent({ gate: { listen, tsa: tsa.url } }, false);
-  await sleep(12_000);
+  await tsa.doubtsEnded();
   await tsa.stamp(`http://${listen}`, 'after.txt', 'yes');
   await tsa.stopAgent(probing);
 }
@@ -254,7 +320,7 @@ step('agents report the wrong clocks of six TSAs, and the gate of the slow one o
   ends.push(() => cluster.close());
   await Promise.all([
     stepOfTheHost('failing', 3n, 'AUDIT_FAILED'),
-    stepOfTheHost('unaudited', 60n, 'TSA_CLOCK_WRONG'),
+    stepOfTheHost('unaudited', 30n, 'TSA_CLOCK_WRONG'),
     bypassedGate(),
     slowTsa(),
     wrongFromTheStart(),
@@ -315,7 +381,7 @@ step('the console doubts the times that wrong clocks wrote', async (t) => {
   t.teardown(() => running.close().finally(() => terminal.close()));
   const { origin, hash } = new URL(running.address);
   const headers = { origin, [TOKEN_HEADER]: hash.slice('#token='.length) };
-  const { clients } = (await cluster.operator.call('ListClients', {})).value;
+  const { clients } = (await cluster.retry(() => cluster.operator.call('ListClients', {}))).value;
   for (const { device: name, at, answer } of stamps) {
     const device = clients.find((client) => client.identity.endsWith(`/${name}`))?.device;
     const response = await fetch(`${origin}/api/tsas/evidence`, {
@@ -342,7 +408,7 @@ step('the monthly reports name the wrong clocks', async (t) => {
         (await operator(
           'report',
           'get',
-          name,
+          subscriberOf(name),
           month,
           '--format',
           'html',
