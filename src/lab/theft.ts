@@ -4,6 +4,7 @@
  */
 
 import { join } from 'node:path';
+import { readResponse } from '#agent/core/tokens.js';
 import { shellQuote } from '#base/safe-text.js';
 import { clusterSource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
@@ -70,14 +71,22 @@ export async function stealKey(lab: Laboratory, { tell, begin, signal }: SkipMon
   };
 }
 
-/** On a busy machine the gate may be closed for a moment, or an audit inconclusive. */
+/**
+ * On a busy machine the gate may be closed for a moment, or an audit inconclusive.
+ * @returns also the time in the token. By the time that the response arrives, the lease may have ended
+ */
 async function stampGenuine(
   lab: Laboratory,
   signal: AbortSignal,
 ): Promise<{ readonly genuine: Uint8Array; readonly posixNs: bigint }> {
   for (;;) {
-    const genuine = await stampedPdf((request) => lab.gate.ask(request, signal));
-    const posixNs = lab.gate.now();
+    let posixNs = 0n;
+    const genuine = await stampedPdf(async (request) => {
+      const response = await lab.gate.ask(request, signal);
+      const token = readResponse(response);
+      if (token.kind === 'token') posixNs = token.from;
+      return response;
+    });
     await waitForAudits(lab, signal);
     if (genuine !== null && isCovered(await answerFor(lab, genuine))) return { genuine, posixNs };
   }

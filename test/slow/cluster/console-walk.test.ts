@@ -257,6 +257,8 @@ test.serial(
     const invoice = (name: string): string => join(plan.directory, `${name}-invoice.pdf`);
     const tokenOf = (name: string): Buffer =>
       Buffer.from(/\/Contents <(\w+)/.exec(readFileSync(invoice(name), 'latin1'))?.[1] ?? '', 'hex');
+    const genTimeOf = (name: string) => readTimeStampToken(tokenOf(name))?.genTime;
+    t.is(genTimeOf('forged'), genTimeOf('genuine'), 'a later time may lie outside the lease');
     const choose = (buffer: Buffer): Promise<void> =>
       admin
         .getByLabel('Time-stamp token')
