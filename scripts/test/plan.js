@@ -52,6 +52,9 @@ function mentions(file, pattern, seen = new Set()) {
 /** Whether the file skips a test on a machine that lacks a program or a right. */
 const maySkip = (file) => mentions(file, /\btest\.(serial\.)?skip/);
 
+/** Whether the file may try more cases in a full run. */
+const hasSeeds = (file) => mentions(file, /\/runs\.js'/);
+
 /** Whether the file may start a joined program, or read a bundled page or the font. */
 export const usesPrograms = (file) =>
   file.startsWith('test/slow/') ||
@@ -85,6 +88,7 @@ export const selections = {
     return filesOf('test/slow').filter((file) => !taken.has(file));
   },
   all: () => ['test/quick', 'test/medium', 'test/slow'].flatMap(filesOf),
+  seeds: () => selections.all().filter(hasSeeds),
 };
 
 /**
@@ -95,7 +99,7 @@ export const selections = {
 const sharedProcesses = {
   'state machine': /^test\/(quick|medium)\/(state-machine|reporting\/(history|notices|practice))\//,
   auditing:
-    /^test\/(quick|medium)\/(operations\/auditor|reporting\/(compliance|reports)|verifier\/documents|evidence)\//,
+    /^test\/(quick|medium)\/(operations\/auditor|reporting\/(compliance|reports)|verifier\/documents)\//,
   nodes: /^test\/(quick|medium)\/(node\/core|simulation)\//,
   algorithms: /^test\/(quick|medium)\/(audit|base|fuzz|histories|raft)\//,
   storage: /^test\/(quick|medium)\/node\/store\//,

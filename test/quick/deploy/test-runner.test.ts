@@ -28,7 +28,7 @@ interface Job {
 }
 
 interface Plan {
-  readonly selections: Record<'quick' | 'core' | 'rest', () => string[]>;
+  readonly selections: Record<'quick' | 'core' | 'rest' | 'seeds', () => string[]>;
   readonly jobsFor: (files: readonly string[]) => Job[];
   readonly usesPrograms: (file: string) => boolean;
   readonly shardOf: (jobs: readonly Job[], index: number, count: number) => Job[];
@@ -47,6 +47,13 @@ test('the core and the rest together hold every medium and slow test file once',
     (file) => !file.startsWith('test/quick/'),
   );
   t.deepEqual(selected.sort(), onDisk.sort());
+});
+
+test('the run with every seed takes a file whose sample a helper draws, and no file without seeds', async (t) => {
+  const files = (await plan()).selections.seeds();
+  t.true(files.includes('test/slow/raft/simulation.test.ts'));
+  t.true(files.includes('test/medium/evidence/adding-up/subsets.test.ts'));
+  t.false(files.includes('test/quick/base/loopback.test.ts'));
 });
 
 test('every promise in the table of testing.md names a test that .ci/run runs', async (t) => {
