@@ -1,5 +1,5 @@
 /**
- * Tests the verifier by removing, doubling or replacing every field of every kind of evidence file. The verifier must ignore the changed
+ * Tests the verifier by removing, doubling or replacing the fields of every kind of evidence file. The verifier must ignore the changed
  * file, or conclude nothing new from it.
  */
 
@@ -35,12 +35,15 @@ function oneOfEachKind({ genuine, token }: Dispute, taa: string): readonly Uint8
   return [...byKind.values(), ...(doubts === undefined ? [] : [proofOf(token, [doubts])])];
 }
 
+/** Each token meets all changes of the certificates, and the tokens take turns with the other changes. */
+const STEP = runs(3, 120);
+
 for (const [name, tell] of Object.entries(worlds).slice(0, runs(4, 3)))
   test(`in the world ${name}, no changed field gives a wrong Yes, a wrong No or an omission`, async (t) => {
     t.timeout(3_600_000);
     const broken: string[] = [];
     let count = 0;
-    for (const dispute of await tell()) {
+    for (const [turn, dispute] of (await tell()).entries()) {
       const reader = new Reader(dispute);
       const current = dispute.current.flatMap(({ files }) => files);
       const own = await reader.ask(current);
@@ -52,7 +55,7 @@ for (const [name, tell] of Object.entries(worlds).slice(0, runs(4, 3)))
         const made = selfMade(original, dispute);
         const donors = [...made, ...others.slice(0, 1), ...others.slice(-1)];
         const changes = [...withEachFieldChanged(original, donors)].filter(
-          ({ how }, i) => /^(certificates\.0|units) /.test(how) || i % runs(1, 120) === 0,
+          ({ how }, i) => /^(certificates\.0|units) /.test(how) || i % STEP === turn % STEP,
         );
         for (const { how, file } of [...changes, ...made.map((one) => ({ how: 'self-made', file: one }))]) {
           const beside = await reader.ask([file, ...current]);

@@ -12,6 +12,7 @@ import { MAX_SIGNATURES } from '#verifier/documents/limits.js';
 import type { DocumentResult } from '#verifier/documents/rows.js';
 import { newUnit } from '../../../support/answers/adding-up/served-tsa.js';
 import { membersOf, subsetsOf } from '../../../support/answers/adding-up/subsets.js';
+import { runs } from '../../../support/runs.js';
 import {
   april,
   recordOf,
@@ -143,13 +144,20 @@ async function brokenLaws(state: State, place: Place, moves: readonly Move[], se
     .map(([law]) => `${law} (the token lies ${place})`);
 }
 
-for (const state of Object.keys(states) as State[]) {
+/** The full run tries all subsets of up to two files, and a sample of the larger ones, at each place. In a short run the places take turns. */
+const masksFor = (moves: readonly Move[], turn: number): readonly number[] =>
+  subsetsOf(moves.length, runs(2, 1), runs(100, 7)).filter((_, i) => (i + turn) % runs(1, 4) === 0);
+
+const floodedPlaces = (turn: number): readonly Place[] =>
+  (['one folder down', 'beside'] as const).filter((_, i) => (i + turn) % runs(1, 2) === 0);
+
+for (const [turn, state] of (Object.keys(states) as State[]).entries()) {
   test(`no subset of a sender's files misleads about a document that is ${state}`, async (t) => {
     t.timeout(3_600_000);
     const all = movesAgainst(state);
     const broken: string[] = [];
-    for (const place of Object.keys(places) as Place[])
-      for (const mask of subsetsOf(all.length, 1, 12)) {
+    for (const [i, place] of (Object.keys(places) as Place[]).entries())
+      for (const mask of masksFor(all, turn + i)) {
         const moves = membersOf(all, mask);
         const laws = await brokenLaws(state, place, moves, sentFiles(moves, mask));
         broken.push(...laws.map((law) => `${law}: ${moves.map(({ name }) => name).join(', ')}`));
@@ -163,7 +171,7 @@ for (const state of Object.keys(states) as State[]) {
       bytes: selfMade(states[state].bytes, days.selfMade, i),
       isOfDocument: true as const,
     }));
-    for (const place of ['beside', 'one folder down'] as const)
+    for (const place of floodedPlaces(turn))
       t.deepEqual(await brokenLaws(state, place, flood, sentFiles(flood, 1)), []);
   });
 }

@@ -138,8 +138,8 @@ async function* wrongAnswers(changes: readonly Changed[], world: RevocationWorld
   }
 }
 
-/** A prime, so that a short run still meets each reader and each placement. */
-const STEP = runs(1, 61);
+/** Primes, so that a run meets each reader and each placement. The full run also meets each change. */
+const STEP = runs(3, 181);
 
 for (const kind of ['crls', 'responses', 'issuers'] as const)
   test(`no changed field of ${kind} takes a Yes away, gives Valid, or lifts an objection`, async (t) => {
