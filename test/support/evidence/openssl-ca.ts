@@ -1,14 +1,14 @@
 /** Provides a CA whose certificates, CRLs and OCSP responses OpenSSL writes, and the time-stamping units that it certifies. */
 
 import { execFileSync } from 'node:child_process';
-import { generateKeyPairSync, sign, X509Certificate, type KeyObject } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync, sign, X509Certificate, type KeyObject } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { concat } from '#base/bytes.js';
 import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
-import { integer, octetString, oid, sequence, setOf } from '#base/der.js';
+import { bitString, encode, integer, octetString, oid, sequence, setOf } from '#base/der.js';
 import { oids } from '#base/oids.js';
 import { NS_PER_S } from '#base/time/types.js';
 import { readUnitCertificate, type UnitCertificate } from '#evidence/time-stamp-token.js';
@@ -72,10 +72,10 @@ const evenHex = (value: number | bigint): string =>
     .replace(/^(00)+/, '');
 
 /** Runs OpenSSL in a new folder with these files. @returns the file `out` */
-function openssl(files: Readonly<Record<string, string>>, ...commands: (readonly string[])[]): Buffer {
+function openssl(files: Readonly<Record<string, string>>, args: readonly string[]): Buffer {
   const cwd = newFolder();
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
-  for (const args of commands) execFileSync('openssl', args, { cwd, stdio: 'pipe' });
+  execFileSync('openssl', args, { cwd, stdio: 'pipe' });
   return readFileSync(join(cwd, 'out'));
 }
 
@@ -91,6 +91,16 @@ const indexLine = (serial: number | bigint, revoked?: Omit<Revoked, 'holder'>): 
   return `${revoked ? 'R' : 'V'}\t491231000000Z\t${revocation ?? ''}\t${evenHex(serial)}\tunknown\t/CN=${serial}\n`;
 };
 
+const algorithmOf = (key: KeyObject): Uint8Array =>
+  sequence(oid(key.asymmetricKeyType === 'ec' ? oids.ecdsaSha256 : oids.rsaSha256));
+
+/** A request without a name or attributes. `openssl req` would cost a process for each certificate. */
+function requestFor(key: KeyObject): string {
+  const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
+  const info = sequence(integer(0), sequence(), spki, encode(0xa0, new Uint8Array(0)));
+  return inPem('CERTIFICATE REQUEST', sequence(info, algorithmOf(key), bitString(sign('sha256', info, key))));
+}
+
 /** A key with its certificate. */
 export class Holder {
   readonly key: KeyObject;
@@ -104,6 +114,7 @@ export class Holder {
     const files = {
       ...(issuer === null ? {} : issuer.#files()),
       key: pemOf(this.key),
+      csr: requestFor(this.key),
       cnf: configuration(extensions),
       index: '',
       serial: evenHex(profile.serial ?? ++lastSerial),
@@ -111,23 +122,13 @@ export class Holder {
     const name = subject.startsWith('/') ? subject : `/CN=${subject}`;
     const signer = issuer === null ? ['-selfsign', '-keyfile', 'key'] : ['-cert', 'ca', '-keyfile', 'ca.key'];
     const dates = ['-startdate', stamp(from), '-enddate', stamp(until)];
-    this.pem = openssl(
-      files,
-      ['req', '-new', '-utf8', '-key', 'key', '-subj', name, '-out', 'csr'],
-      [
-        'ca',
-        '-batch',
-        '-notext',
-        '-config',
-        'cnf',
-        '-extensions',
-        'extensions',
-        '-in',
-        'csr',
-        '-out',
-        'out',
-      ].concat(signer, dates, profile.signing ?? []),
-    ).toString();
+    this.pem = openssl(files, [
+      ...['ca', '-batch', '-notext', '-config', 'cnf', '-extensions', 'extensions'],
+      ...['-in', 'csr', '-utf8', '-subj', name, '-out', 'out'],
+      ...signer,
+      ...dates,
+      ...(profile.signing ?? []),
+    ]).toString();
     this.certificate = new Uint8Array(new X509Certificate(this.pem).raw);
   }
 
@@ -153,25 +154,11 @@ export class Holder {
     ];
     const files = { ...this.#files(), cnf: configuration(extensions), index: lines.join(''), number: '01' };
     const dates = ['-crl_lastupdate', stamp(from), '-crl_nextupdate', stamp(until)];
-    return openssl(
-      files,
-      [
-        'ca',
-        '-gencrl',
-        '-config',
-        'cnf',
-        '-cert',
-        'ca',
-        '-keyfile',
-        'ca.key',
-        '-crlexts',
-        'extensions',
-        '-out',
-        'pem',
-        ...dates,
-      ],
-      ['crl', '-in', 'pem', '-outform', 'DER', '-out', 'out'],
-    );
+    const pem = openssl(files, [
+      ...['ca', '-gencrl', '-config', 'cnf', '-cert', 'ca', '-keyfile', 'ca.key'],
+      ...['-crlexts', 'extensions', '-out', 'out', ...dates],
+    ]);
+    return Buffer.from(pem.toString().replaceAll(/^-----.*/gm, ''), 'base64');
   }
 
   /** OpenSSL dates a response by this machine's clock, and this one is current for a day. @param status by default `good` */
@@ -202,7 +189,7 @@ export class Holder {
     return signToken(sequence(integer(1), oid('1.2.3'), imprint, integer(++lastSerial), genTime), {
       hash: { name: 'sha256', oid: oids.sha256 },
       signerId: sequence(this.fields.issuer, integer(this.fields.serial)),
-      algorithm: sequence(oid(this.key.asymmetricKeyType === 'ec' ? oids.ecdsaSha256 : oids.rsaSha256)),
+      algorithm: algorithmOf(this.key),
       attributes: [sequence(oid(oids.signingCertificateV2), setOf(certificateId))],
       certificate: carried.length === 0 ? null : concat(carried.map(({ certificate }) => certificate)),
       sign: (message) => sign('sha256', message, this.key),

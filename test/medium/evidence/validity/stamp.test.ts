@@ -23,6 +23,7 @@ import {
   type Revoked,
 } from '../../../support/evidence/openssl-ca.js';
 import { opensslTest as test } from '../../../support/openssl.js';
+import { runs } from '../../../support/runs.js';
 
 const STAMPED = date('2024-03-01');
 const NOW = date('2024-06-01');
@@ -347,7 +348,7 @@ test('the same CRL is read once, and no cut or changed byte makes a reader throw
   const crl = revoking({ at: STAMPED });
   t.is(readCrl(crl), readCrl(Uint8Array.from(crl)));
   for (const item of [crl, ca.ocsp(unit, { at: STAMPED })])
-    for (let at = 0; at < item.length; at += 3) {
+    for (let at = 0; at < item.length; at += runs(3, 17)) {
       const changed = Uint8Array.from(item, (byte, i) => (i === at ? byte ^ 0x21 : byte));
       t.not(validate([ca, changed, item.subarray(0, at)]).is, 'valid');
     }
