@@ -1,6 +1,5 @@
 /** Runs the program in examples/intake against a local web server. test/slow/deploy/examples.test.ts runs that example with the packed libraries. */
 
-import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -12,6 +11,7 @@ import { evidenceFileOf, publishedEvidence } from '../../../support/evidence/cov
 import { replaced, sample } from '../../../support/verifier/documents/documents.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
 import { MemoryFolder } from '../../../support/verifier/entry/memory-folder.js';
+import { runModule } from '../../../support/verifier/entry/run-module.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 
 const program = join(findPackageRoot(), 'examples/intake/main.mjs');
@@ -31,17 +31,15 @@ async function startService(t: ExecutionContext, names = ['a.txt', 'b.txt', 'c.t
   const site = new MemoryFolder(tsa.genesis).publish({ tsa: evidence }, await tsa.hourlyList());
   // People leave out the last slash.
   const taa = ['--taa', (await site.serve(t)).slice(0, -1), '--fingerprint', tsa.fingerprint];
-  const run = (...words: readonly string[]) =>
-    new Promise<{ code: unknown; lines: string[]; stderr: string }>((resolve) => {
-      const all = [program, ...taa, '--archive', 'archive', '--now', tsa.now.toISOString(), ...words];
-      execFile(process.execPath, all, { cwd }, (error, stdout, stderr) => {
-        const lines = stdout
-          .split('\n')
-          .filter(Boolean)
-          .map((line) => line.replace(/ \(.*/, ''));
-        resolve({ code: error?.code ?? 0, lines: lines.sort(), stderr });
-      });
-    });
+  async function run(...words: readonly string[]) {
+    const all = [...taa, '--archive', 'archive', '--now', tsa.now.toISOString(), ...words];
+    const { code, stdout, stderr } = await runModule(program, all, cwd);
+    const lines = stdout
+      .split('\n')
+      .filter(Boolean)
+      .map((line) => line.replace(/ \(.*/, ''));
+    return { code, lines: lines.sort(), stderr };
+  }
   t.deepEqual((await run(...names)).lines, names.map((name) => `${name}: accepted`).sort());
   const accepted = join(cwd, 'archive', 'accepted');
   const folders = readdirSync(accepted).map((id) => join(accepted, id));
@@ -64,7 +62,7 @@ async function startService(t: ExecutionContext, names = ['a.txt', 'b.txt', 'c.t
   return { cwd, tsa, site, tokens, folders, run, report, publishDoubts };
 }
 
-test('the intake keeps both stamps of one invoice, and the first result of each', async (t) => {
+test.serial('the intake keeps both stamps of one invoice, and the first result of each', async (t) => {
   const { tsa, tokens, folders, run } = await startService(t, ['a.txt', 'a-again.txt']);
   const stored = (name: string) => folders.map((folder) => readFileSync(join(folder, name), 'hex')).sort();
   t.deepEqual(
@@ -78,17 +76,20 @@ test('the intake keeps both stamps of one invoice, and the first result of each'
   t.deepEqual(stored('result.json'), results);
 });
 
-test('after a doubt, the nightly job of the intake names exactly the documents that the doubt hits', async (t) => {
-  const { site, run, publishDoubts } = await startService(t);
-  site.takeRequests();
-  t.deepEqual(await run('--nightly'), { code: 0, lines: [], stderr: '' });
-  t.deepEqual(site.takeRequests(), ['evidence.index', 'tsa.evidence']);
-  await publishDoubts('b.txt', 'a-again.txt');
-  const lines = ['a-again.txt: withdrawn', 'b.txt: withdrawn'];
-  t.deepEqual(await run('--nightly'), { code: 4, lines, stderr: '' });
-});
+test.serial(
+  'after a doubt, the nightly job of the intake names exactly the documents that the doubt hits',
+  async (t) => {
+    const { site, run, publishDoubts } = await startService(t);
+    site.takeRequests();
+    t.deepEqual(await run('--nightly'), { code: 0, lines: [], stderr: '' });
+    t.deepEqual(site.takeRequests(), ['evidence.index', 'tsa.evidence']);
+    await publishDoubts('b.txt', 'a-again.txt');
+    const lines = ['a-again.txt: withdrawn', 'b.txt: withdrawn'];
+    t.deepEqual(await run('--nightly'), { code: 4, lines, stderr: '' });
+  },
+);
 
-test('the nightly job of the intake never passes for a check that did not happen', async (t) => {
+test.serial('the nightly job of the intake never passes for a check that did not happen', async (t) => {
   const { site, folders, run, publishDoubts } = await startService(t, ['a.txt', 'b.txt']);
   t.like(await run('--nightly', '--archive', 'mistyped'), { code: 2 });
   site.isDown = true;
@@ -102,78 +103,91 @@ test('the nightly job of the intake never passes for a check that did not happen
   t.deepEqual([code, lines.map((line) => line.split(': ')[1]).sort()], [4, ['unchecked', 'withdrawn']]);
 });
 
-test("the intake's report has the invoices' own names, and the answers of the nightly job", async (t) => {
-  const { cwd, tokens, run, report, publishDoubts } = await startService(t);
-  const names = ['a-again.txt', 'a.txt', 'b.txt', 'c.txt'];
-  t.deepEqual(await report(), { code: 0, results: names.map((name) => `${name}: Yes`) });
-  t.deepEqual(await report('--quarter', '2027-01'), { code: 6, results: [] });
-  const zip = zipOf([
-    ['c.txt', bytesOf('invoice c')],
-    ['c.txt.tsr', tokens['c.txt'] as Uint8Array],
-  ]);
-  writeFileSync(join(cwd, 'march.zip'), zip);
-  t.deepEqual((await run('march.zip')).lines, ['march.zip: accepted']);
-  await publishDoubts('a-again.txt');
-  t.deepEqual(await report(), {
-    code: 6,
-    results: ['a-again.txt: In doubt', 'a.txt: Yes', 'b.txt: Yes', 'c.txt: Yes', 'march.zip/c.txt: Yes'],
-  });
-  await run('--report', 'q.html', '--quarter', '2026-10', '--language', 'ja');
-  t.regex(
-    readFileSync(join(cwd, 'q.html'), 'utf8'),
-    /疑義あり：.a-again\.txt.*2026-10-01 00:00:00（日本時間）から 2027-01-01 00:00:00（日本時間）の直前まで/s,
-  );
-  for (const wrong of [[], ['--quarter', '2026-Q4'], ['--quarter', '2026-10', '--language', 'jp']])
-    t.like(await run('--report', 'q.html', ...wrong), { code: 2 });
-});
+test.serial(
+  "the intake's report has the invoices' own names, and the answers of the nightly job",
+  async (t) => {
+    const { cwd, tokens, run, report, publishDoubts } = await startService(t);
+    const names = ['a-again.txt', 'a.txt', 'b.txt', 'c.txt'];
+    t.deepEqual(await report(), { code: 0, results: names.map((name) => `${name}: Yes`) });
+    t.deepEqual(await report('--quarter', '2027-01'), { code: 6, results: [] });
+    const zip = zipOf([
+      ['c.txt', bytesOf('invoice c')],
+      ['c.txt.tsr', tokens['c.txt'] as Uint8Array],
+    ]);
+    writeFileSync(join(cwd, 'march.zip'), zip);
+    t.deepEqual((await run('march.zip')).lines, ['march.zip: accepted']);
+    await publishDoubts('a-again.txt');
+    t.deepEqual(await report(), {
+      code: 6,
+      results: ['a-again.txt: In doubt', 'a.txt: Yes', 'b.txt: Yes', 'c.txt: Yes', 'march.zip/c.txt: Yes'],
+    });
+    await run('--report', 'q.html', '--quarter', '2026-10', '--language', 'ja');
+    t.regex(
+      readFileSync(join(cwd, 'q.html'), 'utf8'),
+      /疑義あり：.a-again\.txt.*2026-10-01 00:00:00（日本時間）から 2027-01-01 00:00:00（日本時間）の直前まで/s,
+    );
+    for (const wrong of [[], ['--quarter', '2026-Q4'], ['--quarter', '2026-10', '--language', 'jp']])
+      t.like(await run('--report', 'q.html', ...wrong), { code: 2 });
+  },
+);
 
-test("no damaged folder leaves the intake's report, and a crash lists no document twice", async (t) => {
-  const { cwd, folders, report } = await startService(t, ['a.txt', 'b.txt']);
-  const [unnamed = '', lost = ''] = folders;
-  cpSync(unnamed, join(cwd, 'archive', 'pending', basename(unnamed)), { recursive: true });
-  writeFileSync(join(unnamed, 'result.json'), '');
-  rmSync(join(lost, 'document'));
-  const { code, results } = await report();
-  t.is(code, 6);
-  t.is(results.filter((line) => line === `accepted/${basename(unnamed)}: Yes`).length, 1);
-  t.true(results.some((line) => /^[ab]\.txt: Unreadable$/.test(line)));
-});
+test.serial(
+  "no damaged folder leaves the intake's report, and a crash lists no document twice",
+  async (t) => {
+    const { cwd, folders, report } = await startService(t, ['a.txt', 'b.txt']);
+    const [unnamed = '', lost = ''] = folders;
+    cpSync(unnamed, join(cwd, 'archive', 'pending', basename(unnamed)), { recursive: true });
+    writeFileSync(join(unnamed, 'result.json'), '');
+    rmSync(join(lost, 'document'));
+    const { code, results } = await report();
+    t.is(code, 6);
+    t.is(results.filter((line) => line === `accepted/${basename(unnamed)}: Yes`).length, 1);
+    t.true(results.some((line) => /^[ab]\.txt: Unreadable$/.test(line)));
+  },
+);
 
-test("the nightly job of the intake names a document from 90 days before its TSA's certificate ends", async (t) => {
-  const { run } = await startService(t, ['a.txt']);
-  const linesOn = async (daysLeft: number) =>
-    (await run('--nightly', '--now', new Date(4e12 - daysLeft * 86_400_000).toISOString())).lines;
-  // The evidence is decades old by then, which must not hide the renewal.
-  t.deepEqual(await linesOn(90.1), ['a.txt: unchecked']);
-  for (const daysLeft of [90, -1]) t.deepEqual(await linesOn(daysLeft), ['a.txt: renew', 'a.txt: unchecked']);
-});
+test.serial(
+  "the nightly job of the intake names a document from 90 days before its TSA's certificate ends",
+  async (t) => {
+    const { run } = await startService(t, ['a.txt']);
+    const linesOn = async (daysLeft: number) =>
+      (await run('--nightly', '--now', new Date(4e12 - daysLeft * 86_400_000).toISOString())).lines;
+    // The evidence is decades old by then, which must not hide the renewal.
+    t.deepEqual(await linesOn(90.1), ['a.txt: unchecked']);
+    for (const daysLeft of [90, -1])
+      t.deepEqual(await linesOn(daysLeft), ['a.txt: renew', 'a.txt: unchecked']);
+  },
+);
 
-test('the intake holds an edited invoice until a person has looked, and its date is final', async (t) => {
-  const { cwd, tsa, site, run } = await startService(t, ['a.txt']);
-  // The signature of pyHanko, with another type for the attribute that holds its time-stamp.
-  const signed = replaced(sample('signed.pdf'), /(?<=2A864886F70D01091002)0E/i, '7F');
-  const edited = replaced(signed, '10000 yen', '90000 yen');
-  writeFileSync(join(cwd, 'edited.pdf'), edited);
-  tsa.tsa.audit();
-  writeFileSync(join(cwd, 'edited.pdf.tsr'), tsa.stamp(edited));
-  writeFileSync(join(cwd, 'edited.pdf.proof'), await tsa.proof());
-  t.deepEqual((await run('edited.pdf')).lines, ['edited.pdf: held']);
-  t.deepEqual((await run('--nightly')).lines, ['edited.pdf: held']);
+test.serial(
+  'the intake holds an edited invoice until a person has looked, and its date is final',
+  async (t) => {
+    const { cwd, tsa, site, run } = await startService(t, ['a.txt']);
+    // The signature of pyHanko, with another type for the attribute that holds its time-stamp.
+    const signed = replaced(sample('signed.pdf'), /(?<=2A864886F70D01091002)0E/i, '7F');
+    const edited = replaced(signed, '10000 yen', '90000 yen');
+    writeFileSync(join(cwd, 'edited.pdf'), edited);
+    tsa.tsa.audit();
+    writeFileSync(join(cwd, 'edited.pdf.tsr'), tsa.stamp(edited));
+    writeFileSync(join(cwd, 'edited.pdf.proof'), await tsa.proof());
+    t.deepEqual((await run('edited.pdf')).lines, ['edited.pdf: held']);
+    t.deepEqual((await run('--nightly')).lines, ['edited.pdf: held']);
 
-  const [id = ''] = readdirSync(join(cwd, 'archive', 'pending'));
-  const mark = join(cwd, 'archive', 'reviewed', id);
-  mkdirSync(join(mark, '..'));
-  writeFileSync(mark, '');
-  t.deepEqual((await run('--nightly')).lines, ['edited.pdf: pending']);
-  site.publish({ tsa: await publishedEvidence(tsa.tsa) });
-  t.deepEqual((await run('--nightly')).lines, ['edited.pdf: accepted']);
-  t.deepEqual(await run('--nightly'), { code: 0, lines: [], stderr: '' });
-  // An archive may hold such a document that nobody has looked at.
-  rmSync(mark);
-  t.deepEqual((await run('--nightly')).lines, ['edited.pdf: held']);
-});
+    const [id = ''] = readdirSync(join(cwd, 'archive', 'pending'));
+    const mark = join(cwd, 'archive', 'reviewed', id);
+    mkdirSync(join(mark, '..'));
+    writeFileSync(mark, '');
+    t.deepEqual((await run('--nightly')).lines, ['edited.pdf: pending']);
+    site.publish({ tsa: await publishedEvidence(tsa.tsa) });
+    t.deepEqual((await run('--nightly')).lines, ['edited.pdf: accepted']);
+    t.deepEqual(await run('--nightly'), { code: 0, lines: [], stderr: '' });
+    // An archive may hold such a document that nobody has looked at.
+    rmSync(mark);
+    t.deepEqual((await run('--nightly')).lines, ['edited.pdf: held']);
+  },
+);
 
-test('the intake removes the drafts of killed runs once they are a day old', async (t) => {
+test.serial('the intake removes the drafts of killed runs once they are a day old', async (t) => {
   const { cwd, run } = await startService(t, ['a.txt']);
   const archive = join(cwd, 'archive');
   for (const [name, hours] of Object.entries({ '.draft-old': 25, '.draft-young': 23, notes: 25 })) {
@@ -186,7 +200,7 @@ test('the intake removes the drafts of killed runs once they are a day old', asy
   t.deepEqual(readdirSync(archive).sort(), ['.draft-young', 'accepted', 'geneses', 'notes']);
 });
 
-test('the intake checks and reports a folder as release 0.17.0 stored it', async (t) => {
+test.serial('the intake checks and reports a folder as release 0.17.0 stored it', async (t) => {
   const { cwd, tokens, run, report } = await startService(t, ['a.txt']);
   const accepted = join(cwd, 'archive', 'accepted');
   rmSync(accepted, { recursive: true });
