@@ -12,31 +12,35 @@ import { verifyGenesis } from '#evidence/genesis.js';
 import { SourceOpener, type KeepDoubts } from '#evidence/proof/sources.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { addOldDoubts } from '../../../support/evidence/old-doubts.js';
+import { runs } from '../../../support/runs.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 
 const openerFor = ({ genesis }: StampingTsa): SourceOpener =>
   new SourceOpener(trustOfGenesis(verifyGenesis(genesis, nodeVerifier).genesis), nodeVerifier);
 
-test('a file with 1,500 doubts is verified once for all proofs that hold it', async (t) => {
+const DOUBTS = runs(1_500, 100);
+const OTHER_PROOFS = runs(100);
+
+test('a file with many doubts is verified once for all proofs that hold it', async (t) => {
   const stamping = new StampingTsa();
   const { tsa } = stamping;
-  addOldDoubts(tsa, 1_500);
+  addOldDoubts(tsa, DOUBTS);
   stamping.stamp(bytesOf('an invoice'));
   for (const file of [await tsa.doubtsFile(), await publishedEvidence(tsa)]) {
     const opener = openerFor(stamping);
     const keep = mock.fn<KeepDoubts>();
     for (let proof = 0; proof < 3; proof++) opener.open(new Uint8Array(file), keep);
     const verified = new Set(keep.mock.calls.map((call) => call.arguments[0]));
-    t.like([...verified], [{ doubts: { length: 1_500 } }]);
+    t.like([...verified], [{ doubts: { length: DOUBTS } }]);
     t.is(verified.size, 1);
-    t.true(file.length > 128 * 1024);
+    t.true(file.length > runs(128, 8) * 1024);
   }
 });
 
-test('a bracket is verified once, although a hundred other proofs lie between two proofs that hold it', async (t) => {
+test('a bracket is verified once, although many other proofs lie between two proofs that hold it', async (t) => {
   const stamping = new StampingTsa({ isRecording: true });
   const proofs: Uint8Array[] = [];
-  for (let n = 0; n <= 100; n++) {
+  for (let n = 0; n <= OTHER_PROOFS; n++) {
     stamping.stamp(bytesOf(`invoice ${n}`));
     proofs.push(await stamping.proof());
   }

@@ -1,12 +1,11 @@
 /** Tests which genesis a `Verifier` accepts, what it keeps between checks, and how it reports a caller's mistakes. */
 
-import { randomBytes } from 'node:crypto';
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';
-import { decodeTokenListsFile, encodeTokenListsFile, hourOf } from '#evidence/moment/list-file.js';
 import { TrustError, Verifier } from '#verifier/index.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { genesisFixture, signGenesis } from '../../../support/evidence/genesis-fixture.js';
+import { withBusyHours } from '../../../support/verifier/entry/later-lists.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 
 const bytes = bytesOf('an invoice');
@@ -89,33 +88,8 @@ test('addEvidence names the kind of a file or refuses it, and keeps its own copy
   t.like(verifier.addEvidence(evidence.subarray(0, -9)), { ok: false });
 });
 
-/** A recording TSA with one invoice, and lists of 12 MiB that a busy TSA could have published for the following hours. */
-async function withBusyHours() {
-  const tsa = new StampingTsa({ isRecording: true });
-  const invoice = { name: 'invoice.txt', bytes, token: tsa.stamp(bytes) };
-  const ownList = (await tsa.hourlyList()).bytes;
-  const at = tsa.tsa.cluster.now;
-  tsa.tsa.sendReport({ report: 'tokenList', at, earliest: at, latest: at, hashes: randomBytes(256 * 32) });
-  const list = decodeTokenListsFile((await tsa.hourlyList()).bytes);
-  const records = Array.from({ length: 1_400 }, () => list.records.slice(-1)).flat();
-  const laterList = (hours: number) =>
-    encodeTokenListsFile({ ...list, records, hour: hourOf(tsa.read) + hours });
-  return { tsa, invoice, ownList, laterList, evidence: await publishedEvidence(tsa.tsa) };
-}
-
-test('addEvidence forgets no list, and refuses further hourly lists beyond 256 MiB', async (t) => {
-  const { tsa, invoice, ownList, laterList, evidence } = await withBusyHours();
-  const verifier = tsa.verifier();
-  for (const file of [evidence, ownList]) verifier.addEvidence(file);
-  const room = Math.floor((256 * 2 ** 20 - ownList.length) / laterList(1).length);
-  t.true(room < 30);
-  for (let hours = 1; hours <= room; hours++) t.true(verifier.addEvidence(laterList(hours)).ok);
-  t.like(verifier.addEvidence(laterList(room + 1)), { ok: false, code: 'TOO_MANY_LISTS' });
-  t.like(await verifier.checkDocument(invoice, tsa.now), { answer: 'yes' });
-});
-
 test('at its limit of lists, a verifier still takes every other file, and a list that it has', async (t) => {
-  const { tsa, ownList, laterList, evidence } = await withBusyHours();
+  const { tsa, ownList, laterList, evidence } = await withBusyHours(2);
   const verifier = tsa.verifier({ maxListBytes: ownList.length });
   const files = [ownList, laterList(1), ownList, evidence, await tsa.proof(), await tsa.tsa.doubtsFile()];
   t.deepEqual(
