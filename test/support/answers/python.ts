@@ -8,13 +8,17 @@ import { SecondVerifier } from '../evidence/second-verifier.js';
 import type { Sample } from './check.js';
 import type { Summary } from './summary.js';
 
-/** Adds each different answer to the summary as a violation. */
+/**
+ * Adds each different answer to the summary as a violation.
+ * @param shared saves the start of Python, and stays open
+ */
 export async function compareWithPython(
   seed: number,
   samples: readonly Sample[],
   summary: Summary,
+  shared?: SecondVerifier,
 ): Promise<void> {
-  const python = new SecondVerifier();
+  const python = shared ?? new SecondVerifier();
   const directory = mkdtempSync(join(tmpdir(), 'taa-answers-'));
   const save = (bytes: Uint8Array, name: string | number): string => {
     const path = join(directory, String(name));
@@ -48,7 +52,7 @@ export async function compareWithPython(
       if (isCovered(answer)) await expect(isConfirmed ? answer : 'notShown', '--confirmed');
     }
   } finally {
-    python.close();
+    if (shared === undefined) python.close();
     rmSync(directory, { recursive: true });
   }
 }

@@ -9,14 +9,17 @@ import { describeMoment } from '#evidence/messages/answers.js';
 import { compareWithPython } from '../../../support/answers/python.js';
 import { emptySummary } from '../../../support/answers/summary.js';
 import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
-import { hasPython } from '../../../support/evidence/second-verifier.js';
+import { hasPython, SecondVerifier } from '../../../support/evidence/second-verifier.js';
 import { frozenTimeStories } from '../../../support/evidence/stories/frozen-time-stories.js';
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { askAudits } from '../../../support/evidence/asking.js';
 
+const python = new SecondVerifier();
+test.after.always(() => python.close());
+
 for (const [title, [answer, reason, tell]] of Object.entries(frozenTimeStories))
-  test(`around a frozen time, a token gets ${answer} if ${title}`, async (t) => {
+  test.serial(`around a frozen time, a token gets ${answer} if ${title}`, async (t) => {
     const scene = new Scene();
     tell(scene);
     const { files } = await scene.idle(4).fetch();
@@ -28,7 +31,7 @@ for (const [title, [answer, reason, tell]] of Object.entries(frozenTimeStories))
     if (!hasPython) return;
     const summary = emptySummary();
     const sample = { genesisFile: tsa.genesisFile, token, files, answer, isConfirmed: false };
-    await compareWithPython(0, [sample], summary);
+    await compareWithPython(0, [sample], summary, python);
     t.deepEqual(summary.violations, []);
   });
 
