@@ -76,6 +76,8 @@ scene('the three commands of the README lead to the answer that it shows', async
   );
   t.is(checked.code, 0, checked.err);
   await waitForNextAudit();
+  // On a busy machine, the token's list may reach the log only after that audit.
+  await until('the record of the token', () => /on\s+record\s+since/.test(run(check).out));
   const [shown = ''] = /(?<=taactl check stamp.txt\n```\n\n```text\n)[^`]+/.exec(readme) ?? [];
   const unchanged = runOnTerminal(check);
   t.is(unchanged.code, 0, unchanged.out + unchanged.err);
