@@ -1,12 +1,14 @@
 /** Runs a few of the simulations of `npm run answers`, which compare the answers about tokens with the simulated truth. */
 import test from 'ava';
-import { checkWorld } from '../../support/answers/check.js';
+import { loadBuild } from '../../support/answers/builds.js';
 import { SLEWED_PAUSE, describeSeed, type Traits } from '../../support/answers/description.js';
 import { CONTRADICTED, PLAIN, FROZEN_CLUSTER_TIME } from '../../support/answers/mutants.js';
 import { emptyFiguresOf, emptySummary, failuresOf, report } from '../../support/answers/summary.js';
 import { S } from '../../support/simulation/units.js';
+import { isFullRun } from '../../support/runs.js';
 
-const worlds: Readonly<Record<string, Traits>> = {
+/** The short run takes these: a world for each method of auditing, and one with a fast slew. */
+const firstWorlds: Readonly<Record<string, Traits>> = {
   'a TSA with the SDK leaves': { method: 'sdk', interval: S, changes: ['leaving'] },
   'the recording unit behind a gate is stolen': {
     method: 'agent',
@@ -14,6 +16,17 @@ const worlds: Readonly<Record<string, Traits>> = {
     records: true,
     faults: ['stolenUnitKey'],
   },
+  'VMware Tools makes up the pause of a recording gate’s host': SLEWED_PAUSE,
+  'a TSA that is audited by token goes wrong, and is stopped': {
+    method: 'byToken',
+    interval: 5 * S,
+    faults: ['hostClock'],
+    reactions: ['stop'],
+  },
+};
+
+const worlds: Readonly<Record<string, Traits>> = {
+  ...firstWorlds,
   'the host of a recording gate is paused': {
     method: 'agent',
     interval: S,
@@ -21,7 +34,6 @@ const worlds: Readonly<Record<string, Traits>> = {
     faults: ['pause'],
   },
   'a paused host reaches one site, and its agent is restarted': { ...CONTRADICTED, interval: 2 * S },
-  'VMware Tools makes up the pause of a recording gate’s host': SLEWED_PAUSE,
   'systemd-timesyncd makes up the pause of a recording gate’s host': {
     ...SLEWED_PAUSE,
     timeDaemon: 'timesyncd',
@@ -46,12 +58,6 @@ const worlds: Readonly<Record<string, Traits>> = {
     outageAct: 'theft',
   },
   'the TAA is down for three days': { method: 'agent', interval: S, records: true, hasLongOutage: true },
-  'a TSA that is audited by token goes wrong, and is stopped': {
-    method: 'byToken',
-    interval: 5 * S,
-    faults: ['hostClock'],
-    reactions: ['stop'],
-  },
   'a wrong host is replaced, and people state when it stopped': {
     method: 'byToken',
     interval: 5 * S,
@@ -62,27 +68,18 @@ const worlds: Readonly<Record<string, Traits>> = {
   },
 };
 
-for (const [story, traits] of Object.entries(worlds))
+let build: ReturnType<typeof loadBuild> | undefined;
+
+for (const [story, traits] of Object.entries(isFullRun() ? worlds : firstWorlds))
   test.serial(`every token gets a true answer if ${story}`, async (t) => {
     t.timeout(600_000);
+    const checkWorld = await (build ??= loadBuild());
     const summary = emptySummary();
     await checkWorld(describeSeed(1, { ...PLAIN, ...traits }), summary);
     t.deepEqual(failuresOf(summary), []);
 
     t.true('yes' in summary.answers || 'yesWithoutInterlock' in summary.answers);
   });
-
-test.serial(
-  "the old host's bracket of another moment gives no No about a token of its successor",
-  async (t) => {
-    t.timeout(600_000);
-    const summary = emptySummary();
-    const description = describeSeed(931_000_138);
-    t.like(description, { faults: ['hostClock'], moves: ['replacement', 'correction'] });
-    await checkWorld(description, summary);
-    t.deepEqual(failuresOf(summary), []);
-  },
-);
 
 test('a figure without samples is named as a failure, and never reads 100 %', (t) => {
   const summary = {

@@ -76,3 +76,15 @@ for (const [title, seed] of [
     await checkWorld(describeSeed(seed, {}), summary);
     t.deepEqual(failuresOf(summary), []);
   });
+
+test.serial(
+  "the old host's bracket of another moment gives no No about a token of its successor",
+  async (t) => {
+    t.timeout(600_000);
+    const summary = emptySummary();
+    const description = describeSeed(931_000_138);
+    t.like(description, { faults: ['hostClock'], moves: ['replacement', 'correction'] });
+    await checkWorld(description, summary);
+    t.deepEqual(failuresOf(summary), []);
+  },
+);
