@@ -6,7 +6,7 @@
 import type { AnomalyCode } from '#clock/core/events.js';
 import { HOUR, NS_PER_MS } from '#base/time/types.js';
 import { NOVEMBER_2026 } from '../simulated-world.js';
-import type { SimulatedSite } from '../three-sites.js';
+import { SITES, type SimulatedSite } from '../three-sites.js';
 import { ServiceWorld } from './world.js';
 
 export const ms = (count: number): bigint => BigInt(count) * NS_PER_MS;
@@ -36,4 +36,13 @@ export function cutOff({ world }: SimulatedSite): () => void {
   const { askPeers } = world;
   world.askPeers = () => undefined;
   return () => void (world.askPeers = askPeers);
+}
+
+/** The two addresses of one server of the reference. */
+export const MACHINE = ['192.0.2.3', '2001:db8::2'];
+
+export function withWrong(addresses: readonly string[], error: bigint, world = warmWorld()): ServiceWorld {
+  for (const address of addresses) world.around.errorAt.set(address, error);
+  world.excuse(SITES, ['pause'], HOUR);
+  return world;
 }

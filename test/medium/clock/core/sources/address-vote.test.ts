@@ -15,48 +15,14 @@ import {
   ms,
   reasonsOf,
   warmWorld,
+  MACHINE,
+  withWrong,
 } from '../../../../support/clock/service/stories.js';
 import type { ServiceWorld } from '../../../../support/clock/service/world.js';
 import { symmetricPath } from '../../../../support/clock/simulated-world.js';
 import { SITES } from '../../../../support/clock/three-sites.js';
 
-const MACHINE = ['192.0.2.3', '2001:db8::2'];
 const HALF = ['192.0.2.1', '192.0.2.2', ...MACHINE];
-
-function withWrong(addresses: readonly string[], error: bigint, world = warmWorld()): ServiceWorld {
-  for (const address of addresses) world.around.errorAt.set(address, error);
-  world.excuse(SITES, ['pause'], HOUR);
-  return world;
-}
-
-test('a wrong machine is outvoted at every site, named once, tested each day without a pause, and readmitted once it is right', (t) => {
-  const world = withWrong(MACHINE, ms(30));
-  const { tokyo } = world.sites;
-  world.run(HOUR);
-  t.deepEqual(
-    SITES.map((name) => excludedBy(world.sites[name])),
-    [MACHINE, MACHINE, MACHINE],
-  );
-  const before = tokyo.events.length;
-  world.run(23n * HOUR);
-  const tested = tokyo.events
-    .slice(before)
-    .flatMap((e) => (e.kind === 'sampleRejected' && e.test === 'innovation' ? [e.address] : []));
-  t.true(MACHINE.every((address) => tested.includes(address)));
-  t.deepEqual(
-    anomaliesOf(tokyo, 'addressOutvoted')
-      .map((detail) => detail.split(' ')[0])
-      .sort(),
-    MACHINE,
-  );
-  world.around.errorAt.clear();
-  world.run(DAY);
-  t.deepEqual(
-    SITES.flatMap((name) => excludedBy(world.sites[name])),
-    [],
-  );
-  t.is(anomaliesOf(tokyo, 'addressReadmitted').length, 2);
-});
 
 test('an address that is 5 ms off never enters the bound of a near site, and is outvoted', (t) => {
   const world = withWrong(['192.0.2.3'], ms(5));

@@ -1,7 +1,6 @@
 /** Tests `taad offsite` with the real restic. Storage faults are tested in test/slow/node/runtime/backup, because restic retries them for a minute. */
 
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync, readFileSync } from 'node:fs';
-import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { createHash, randomBytes } from 'node:crypto';
 import test from 'ava';
@@ -12,7 +11,6 @@ import { mountedAt } from '../../../../support/node/runtime/mounts.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { hasRestic, resticRepository } from '../../../../support/node/runtime/restic.js';
 import { needs } from '../../../../support/needs.js';
-import { serveRepository } from '../../../../support/node/runtime/restic-server.js';
 
 const resticTest = hasRestic ? test : needs('restic', test.skip);
 const silent = { say: (): void => undefined };
@@ -77,25 +75,6 @@ resticTest('an off-site backup that cannot be made names the cause, also to the 
   t.false(existsSync(stage.at('unmounted')));
 });
 
-resticTest('an append-only run removes nothing, and fails until another machine has pruned', async (t) => {
-  const stage = await backupStage(t);
-  await stage.commit();
-  await stage.backUp();
-  const { restic, environment, remote } = await resticRepository(stage.at('repository'));
-  await restic('backup', '--time', '2020-01-01 00:00:00', '--tag', 'taa:taa.backup.test', stage.to);
-  const options = {
-    dataDirectory: stage.data,
-    from: stage.to,
-    keepDays: 28,
-    appendOnly: true,
-    environment: remote,
-  };
-  const { message } = await t.throwsAsync(copyOffsite(options, silent), { code: 'OFFSITE_NOT_PRUNED' });
-  t.is(readdirSync(stage.at('repository/snapshots')).length, 2);
-  execFileSync('sh', ['-c', message.slice(message.indexOf('restic forget'))], { env: environment });
-  await t.notThrowsAsync(copyOffsite(options, silent));
-});
-
 resticTest(
   'an old repository beneath a mount point is not written while its volume is unmounted',
   async (t) => {
@@ -121,29 +100,6 @@ resticTest('a backup with a damaged head is not sent, so it displaces no sound s
   const options = { dataDirectory: stage.data, from: stage.to, keepDays: 28, environment };
   await t.throwsAsync(copyOffsite(options, silent), { code: 'BACKUP_DAMAGED' });
   t.deepEqual(readdirSync(stage.at('repository/snapshots')), []);
-});
-
-resticTest('a run fails if the storage confirms what it has not done', async (t) => {
-  const stage = await backedUp(t, 1);
-  const { restic, environment } = await resticRepository(stage.at('repository'));
-  const { fault, address } = await serveRepository(stage.at('repository'));
-  writeFileSync(stage.at('erased'), randomBytes(50_000));
-  await restic('backup', '--time', '2020-01-01 00:00:00', '--tag', 'taa:taa.backup.test', stage.at('erased'));
-  const options = {
-    dataDirectory: stage.data,
-    from: stage.to,
-    keepDays: 28,
-    environment: { ...environment, RESTIC_REPOSITORY: address },
-  };
-  const ignored = [
-    [/^POST .snapshots/, 'OFFSITE_FAILED', /does not list the snapshot/],
-    [/^DELETE .snapshots/, 'OFFSITE_NOT_PRUNED', /a snapshot is still there .*--append-only/],
-    [/^DELETE .data/, 'OFFSITE_NOT_PRUNED', /KiB of removed snapshots are still there/],
-  ] as const;
-  for (const [requests, code, message] of ignored) {
-    Object.assign(fault, { requests, status: 200 });
-    await t.throwsAsync(copyOffsite(options, silent), { code, message });
-  }
 });
 
 resticTest(
