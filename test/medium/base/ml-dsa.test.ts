@@ -4,6 +4,7 @@ import { createPublicKey, generateKeyPairSync, sign, verify } from 'node:crypto'
 import test from 'ava';
 import { isMlDsaSigned, type MlDsaName } from '#base/ml-dsa.js';
 import { keyWithZeroT1, parameterSets, signByHand } from '../../support/evidence/ml-dsa-by-hand.js';
+import { runs } from '../../support/runs.js';
 
 const message = Buffer.from('an invoice');
 const accepted = { library: true, openssl: true };
@@ -31,6 +32,7 @@ for (const name of ['ML-DSA-44', 'ML-DSA-65', 'ML-DSA-87'] as const) {
     signByHand(parameters, message, { coefficient: { polynomial: 1, position: 9, value: 12_345 }, hints });
 
   test(`the library and OpenSSL accept OpenSSL's ${name} signatures, and refuse them with a flipped bit`, (t) => {
+    const step = runs(97, 797);
     // The lengths lie around the block of SHAKE256, which has 136 bytes, of which 66 precede the message.
     for (const length of [0, 1, 69, 70, 71, 135, 136, 137, 205, 206, 207, 5_000]) {
       const { publicKey, privateKey } = generators[name]();
@@ -38,7 +40,7 @@ for (const name of ['ML-DSA-44', 'ML-DSA-65', 'ML-DSA-87'] as const) {
       const signed = Buffer.alloc(length, length);
       const signature = sign(null, signed, privateKey);
       t.deepEqual(verdicts(name, key, signed, signature), accepted);
-      for (let at = length % 97; at < signature.length; at += 97) {
+      for (let at = length % step; at < signature.length; at += step) {
         const flipped = signature.with(at, signature.readUInt8(at) ^ (1 << (at % 8)));
         t.deepEqual(verdicts(name, key, signed, flipped), refused, `byte ${at}`);
       }

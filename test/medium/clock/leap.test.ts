@@ -285,7 +285,8 @@ test('a clock whose table lacks a leap second stops when the server’s next tim
 
 test('a list that expires in a few days is announced once a day', (t) => {
   const start = taiNs(leapTableExpiry(expired) - 3n * 86_400n * NS_PER_S - 3_600n * NS_PER_S);
-  const world = new SimulatedWorld({ seed: 9, table: expired, start });
+  const profile = { pollNs: 20n * NS_PER_S, startPollNs: NS_PER_S, staleAfterNs: 120n * NS_PER_S };
+  const world = new SimulatedWorld({ seed: 9, table: expired, profile, start });
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
   world.run(600n * NS_PER_S);
   t.is(anomalies(world, 'leapTableExpiring'), 1);

@@ -9,9 +9,10 @@ import { faultsOf } from '../../support/clock/overlaps/oracle.js';
 import { sceneOf, type Scene } from '../../support/clock/overlaps/scenes.js';
 import { allScenes, sweep } from '../../support/clock/overlaps/sweep.js';
 import type { Outcome } from '../../support/clock/overlaps/world.js';
+import { runs } from '../../support/runs.js';
 
 test('events that overlap give no false time without an excuse, and leave no clock stuck', (t) => {
-  t.deepEqual(sweep(allScenes().filter((_, at) => at % 199 === 0)).faults, []);
+  t.deepEqual(sweep(allScenes().filter((_, at) => at % runs(199, 3 * 199) === 0)).faults, []);
 });
 
 test('a clock whose oscillator changes its rate in a wait recovers within the hour, and sees no false return', (t) => {

@@ -20,6 +20,7 @@ import {
 } from '../../support/network/grpc-clients.js';
 import { nameFor } from '../../support/network/names.js';
 import { socketsAt, socketsTo } from '../../support/network/open-sockets.js';
+import { sampled } from '../../support/runs.js';
 
 const SLOW_LINE = 1_000_000;
 /** Longer than the deadline of a call and the dial of a lane, so that some clients have given up when the held bytes arrive. */
@@ -201,8 +202,8 @@ cell(
   },
 );
 
-for (const [name, fault] of faults)
-  for (const client of grpcClients)
+for (const [turn, [name, fault]] of faults.entries())
+  for (const client of sampled(grpcClients, 3, turn))
     cell(`${client.name} goes on after ${name}`, (network) => runCell(network, client, fault));
 
 const count = ({ events }: Lanes, kind: string, lane: PeerLane): number =>

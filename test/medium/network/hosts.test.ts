@@ -10,6 +10,7 @@ import test from 'ava';
 import { directoryFor } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';
 import { situations, type Outcomes } from '../../support/network/hosts/situations.js';
+import { isFullRun } from '../../support/runs.js';
 
 const MAIN = join(import.meta.dirname, '../../support/network/hosts/main.js');
 const IN_NAMESPACES = ['--user', '--map-root-user', '--net', '--mount'];
@@ -20,7 +21,10 @@ const canIsolate =
   spawnSync('unshare', [...IN_NAMESPACES, 'sh', '-c', TRY_TOOLS], { env: { PATH } }).status === 0;
 const hostTest = canIsolate ? test.serial : needs('network namespaces, iproute2 and nftables', test.skip);
 
-for (const [title, { names }] of Object.entries(situations)) {
+const all = Object.entries(situations);
+const basic = all.filter(([, { isVariant = false }]) => !isVariant);
+
+for (const [title, { names }] of isFullRun() ? all : basic) {
   const isSilent = names === 'no query is answered';
   const expected = isSilent ? 'names the look-up' : 'works';
   hostTest(`with ${title}, every ${isSilent ? 'client' : 'listener and client'} ${expected}`, async (t) => {

@@ -7,6 +7,7 @@
 
 import test from 'ava';
 import { payload, World, type SimNode } from '../../support/raft/world.js';
+import { runs } from '../../support/runs.js';
 
 /** From, to. */
 type Link = readonly [string, string];
@@ -74,7 +75,7 @@ test('every graph of one-way links of three nodes, whoever led before', (t) => {
   const links = bothWays(allLinks(3));
   const wrong: string[] = [];
   for (let bits = 0; bits < 64; bits++) {
-    for (let seed = 1; seed <= 6; seed++) {
+    for (let seed = 1; seed <= runs(6, 2); seed++) {
       const problem = tryGraph(seed, 3, subset(links, bits));
       if (problem !== null) wrong.push(`seed ${seed}: ${problem}`);
     }
@@ -82,10 +83,12 @@ test('every graph of one-way links of three nodes, whoever led before', (t) => {
   t.deepEqual(wrong, []);
 });
 
-test('every fourth link graph of five nodes', (t) => {
+const STEP = runs(4, 20);
+
+test(`one in ${STEP} link graphs of five nodes`, (t) => {
   const links = allLinks(5);
   const wrong: string[] = [];
-  for (let bits = 1; bits < 1024; bits += 4) {
+  for (let bits = 1; bits < 1024; bits += STEP) {
     const problem = tryGraph(bits, 5, bothWays(subset(links, bits)));
     if (problem !== null) wrong.push(problem);
   }

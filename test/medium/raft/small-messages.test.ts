@@ -3,6 +3,7 @@
 import test from 'ava';
 import { voter } from '../../support/raft/members.js';
 import { payload, World, type SimNode, type WorldOptions } from '../../support/raft/world.js';
+import { runs } from '../../support/runs.js';
 
 const LARGE = 2_000;
 let proposals = 0;
@@ -30,7 +31,7 @@ function commitsLarge(world: World, seconds: number): SimNode | undefined {
 
 for (const profile of ['lan', 'wan'] as const) {
   test(`another node commits within 15 s when the links of the leader lose large messages (${profile})`, (t) => {
-    for (let seed = 1; seed <= 10; seed++) {
+    for (let seed = 1; seed <= runs(10, 2); seed++) {
       const world = newWorld(seed, seed % 2 === 0 ? 5 : 3, { profile });
       const first = world.elect();
       narrowAround(world, first);
@@ -41,7 +42,7 @@ for (const profile of ['lan', 'wan'] as const) {
 }
 
 test('a cluster whose links all lose large messages commits again once they are healed', (t) => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= runs(10, 3); seed++) {
     const world = newWorld(seed);
     world.elect();
     for (const node of world.nodes) narrowAround(world, node);

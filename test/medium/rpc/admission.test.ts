@@ -16,6 +16,7 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { accessOn } from '../../support/rpc/access.js';
 import { cluster as pki, endOf, serverIdentity, startFake, until } from '../../support/rpc/fake-node.js';
 import { Cluster, registration } from '../../support/state-machine/cluster.js';
+import { sampled } from '../../support/runs.js';
 
 /** The fake node has a device of this name, which its handlers look up. */
 const NAME = 'tsa-1';
@@ -112,17 +113,18 @@ const outcomeOf = (call: Call): Promise<string> =>
     call.end(Buffer.alloc(0));
   });
 
-for (const role of roles) {
+for (const [row, role] of roles.entries()) {
   test.serial(`every method admits the role ${role} by the present state of its key`, async (t) => {
     const { open, setKeyState } = await connectAs(t, role);
-    for (const [events, answers] of states) {
+    for (const [column, [events, answers]] of states.entries()) {
       const answer = answers[['node', 'client', 'subscriber'].includes(role) ? role : 'staff'];
       if (answer === undefined) continue;
       setKeyState(events);
       for (const listener of listenerNames) {
         // The keys of members are judged by the peer network, and tested in ./peers.
         const allowed = role === 'node' && listener === 'peers' ? OK : answer;
-        const methods = [...accessOn(listener)];
+        // The short run takes every method with a key to which nothing has happened, and a sample in the other states.
+        const methods = sampled([...accessOn(listener)], events.length === 0 ? 1 : 8, row + column);
         t.deepEqual(
           await Promise.all(
             methods.map(async ([method]) => [method, await outcomeOf(open(listener, method))]),

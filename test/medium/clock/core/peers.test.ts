@@ -44,7 +44,7 @@ const codes = (world: SimulatedWorld): readonly string[] =>
   world.events.flatMap((event) => (event.kind === 'anomaly' ? [event.code] : []));
 
 test('three honest clocks at the edge of their assumptions agree, two rounds a second, and nobody is accused', (t) => {
-  for (let seed = 1; seed <= 5; seed++) {
+  for (let seed = 1; seed <= runs(5, 2); seed++) {
     const cluster = started(seed);
     const before = cluster.names.map((name) => cluster.node(name).reading().peerRounds);
     let looks = 0;

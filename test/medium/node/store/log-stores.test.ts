@@ -10,7 +10,6 @@ import { Prng } from '../../../support/simulation/prng.js';
 import { newLife, Scheduler } from '../../../support/simulation/scheduler.js';
 import {
   asked,
-  diskEngines,
   entries,
   hardState,
   loaded,
@@ -20,7 +19,9 @@ import {
   readEntries,
   seeded,
   temporaryDirectory,
+  sampledEngines,
 } from '../../../support/node/store/harness.js';
+import { runs } from '../../../support/runs.js';
 
 interface Opened {
   readonly log: RaftLogStore;
@@ -29,7 +30,7 @@ interface Opened {
   readonly close: () => Promise<void>;
 }
 
-async function onDisk(engine: (typeof diskEngines)[number]): Promise<Opened> {
+async function onDisk(engine: (typeof sampledEngines)[number]): Promise<Opened> {
   const path = join(temporaryDirectory(), 'data');
   let node = await openNode(path, engine);
   return {
@@ -85,7 +86,7 @@ function simulated(): Opened {
 const kinds: Readonly<Record<string, () => Promise<Opened>>> = {
   'the store in memory': () => Promise.resolve(inMemory()),
   'the simulated disk': () => Promise.resolve(simulated()),
-  ...Object.fromEntries(diskEngines.map((engine) => [`the real store (${engine})`, () => onDisk(engine)])),
+  ...Object.fromEntries(sampledEngines.map((engine) => [`the real store (${engine})`, () => onDisk(engine)])),
 };
 
 /** What a log is, told in the simplest way. */
@@ -119,7 +120,7 @@ const refused = { instanceOf: RangeError } as const;
 
 for (const [name, open] of Object.entries(kinds)) {
   test(`${name}: batches, truncations, compactions and restarts as in the model`, async (t) => {
-    for (let seed = 1; seed <= 5; seed++) {
+    for (let seed = 1; seed <= runs(5, 2); seed++) {
       const below = seeded(seed);
       const opened = await open();
       const model = new Model();

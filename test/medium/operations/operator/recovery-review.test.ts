@@ -42,6 +42,7 @@ import {
 import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 import { askAudits } from '../../../support/evidence/asking.js';
+import { sampled } from '../../../support/runs.js';
 
 const NODES = ['with an index', 'without an index', 'without old records', 'without its state'] as const;
 type Node = (typeof NODES)[number];
@@ -195,12 +196,12 @@ const losses: Readonly<
   ],
 };
 
-for (const [what, [restrictions, tell]] of Object.entries(losses))
+for (const [turn, [what, [restrictions, tell]]] of Object.entries(losses).entries())
   test.serial(`a receipt shows the loss of ${what}, for which no old record is read`, async (t) => {
     const tsa = await tell(t);
     const searched = await tsa.review('without its state');
     t.like(searched, { lostAudits: { count: 1, restrictions }, uncompared: [] });
-    for (const node of NODES.slice(0, 3)) {
+    for (const node of sampled(NODES.slice(0, 3), 3, turn)) {
       t.deepEqual(await tsa.review(node), searched, node);
       if (node !== 'with an index') t.is(tsa.oldRecordsRead, 0);
     }

@@ -8,6 +8,7 @@ import test from 'ava';
 import { min } from '#base/time/arithmetic.js';
 import { TokenStory, distinct, type Fate } from '../../../support/sdk/token-story.js';
 import { MS, S } from '../../../support/sdk/virtual-cluster.js';
+import { runs, sampled } from '../../../support/runs.js';
 
 const ALL_NODES = ['n1', 'n2', 'n3'];
 
@@ -33,9 +34,9 @@ function setRoundTrips(story: TokenStory, roundTrip: bigint): void {
 }
 
 for (const [program, gainOf] of Object.entries(gains))
-  for (const nodes of [ALL_NODES, ['n1']])
+  for (const [turn, nodes] of [ALL_NODES, ['n1']].entries())
     test(`with ${nodes.length} sites, no token is confirmed that was wrong by half the limit before ${program} made up a pause`, (t) => {
-      for (const limit of [500n * MS, 250n * MS])
+      for (const limit of sampled([500n * MS, 250n * MS], 2, turn))
         for (const pause of [limit / 2n + 10n * MS, 390n * MS])
           for (const outage of [0n, S, 2n * S, 2_200n * MS, 2_400n * MS, 4n * S, 20n * S]) {
             const story = new TokenStory({ nodes, limit, hasChronyFile: false });
@@ -152,14 +153,14 @@ const losses: Readonly<Record<string, (story: TokenStory) => void>> = {
   'its second site falls silent': ({ cluster }) => (cluster.node('n2').state = 'frozen'),
 };
 
-for (const limitMs of [500n, 100n]) {
+for (const [turn, limitMs] of [500n, 100n].entries()) {
   test(`at a limit of ${limitMs} ms, a host without a chrony file has 99 % of its tokens confirmed`, (t) => {
-    const share = shareConfirmed(busyHost(limitMs * MS), 300n * S);
+    const share = shareConfirmed(busyHost(limitMs * MS), BigInt(runs(300, 100)) * S);
     t.log(`${share.toFixed(1)} %`);
     t.true(share >= 99, `${share} %`);
   });
 
-  for (const [loss, begin] of Object.entries(losses))
+  for (const [loss, begin] of sampled(Object.entries(losses), 2, turn))
     test(`at a limit of ${limitMs} ms, such a host loses only the confirmations of some seconds after ${loss}`, (t) => {
       const story = busyHost(limitMs * MS);
       begin(story);

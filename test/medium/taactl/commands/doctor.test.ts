@@ -11,6 +11,7 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { unmarkedEnglish } from '../../../support/diagnosis/english.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { twoNodes } from '../../../support/taactl/two-nodes.js';
+import { runs } from '../../../support/runs.js';
 
 const OK = 'LINK_CHECK_OK';
 const link = {
@@ -160,7 +161,7 @@ test('every area of doctor has a fault that turns it, and no other, into a probl
     service: ['index', 'ntp', 'notice', 'register', 'doubt'].map(warning),
   };
   for (const area of areas)
-    for (const status of faults[area]) {
+    for (const status of faults[area].slice(0, runs(faults[area].length))) {
       const expected = Object.fromEntries(areas.map((each) => [each, each === area ? 'problem' : 'ok']));
       t.deepEqual((await doctor({ status }, '-o', 'json')).json()['areas'], expected);
       const [shown] = status.impairments ?? status.warnings ?? [];

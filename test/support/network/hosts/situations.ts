@@ -24,21 +24,36 @@ export interface Situation {
   /** The first SYN of each connection is lost, and the second follows after a second. */
   readonly hasSlowHandshake?: boolean;
   readonly tries: readonly ('listeners' | 'clients')[];
+  /** It varies another situation, so only the full run takes it. */
+  readonly isVariant?: boolean;
 }
 
 export const situations: Readonly<Record<string, Situation>> = {
-  'IPv4 and IPv6, on a host without an IPv6 route': { names: [IPV6, REAL], tries: ['listeners', 'clients'] },
+  'IPv4 and IPv6, on a host without an IPv6 route': {
+    names: [IPV6, REAL],
+    tries: ['listeners', 'clients'],
+    isVariant: true,
+  },
   'IPv4 and IPv6, on a host without an IPv6 route, and a handshake of one second': {
     names: [IPV6, REAL],
     hasSlowHandshake: true,
     tries: ['clients'],
+    isVariant: true,
   },
   'a first address that drops every packet': { names: [DEAF, REAL], tries: ['clients'] },
   'a link-local address beside a real one': { names: [LINK_LOCAL, REAL], tries: ['listeners', 'clients'] },
   '127.0.1.1 before a real address': { names: [DEBIAN, REAL], tries: ['listeners'] },
-  '127.0.1.1 after a real address': { names: [REAL, DEBIAN], tries: ['listeners'] },
-  'the address of a local bridge before a real one': { names: [BRIDGE, REAL], tries: ['listeners'] },
-  'a name server that loses the first query': { names: 'the first query is lost', tries: ['clients'] },
+  '127.0.1.1 after a real address': { names: [REAL, DEBIAN], tries: ['listeners'], isVariant: true },
+  'the address of a local bridge before a real one': {
+    names: [BRIDGE, REAL],
+    tries: ['listeners'],
+    isVariant: true,
+  },
+  'a name server that loses the first query': {
+    names: 'the first query is lost',
+    tries: ['clients'],
+    isVariant: true,
+  },
   'a name server that is silent': { names: 'no query is answered', tries: ['clients'] },
 };
 

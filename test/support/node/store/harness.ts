@@ -1,7 +1,7 @@
 /** Helpers that the tests of the node's storage share: temporary directories, the storage engines that load here, promise wrappers, and Raft entries. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Prng } from '#raft/core/prng.js';
@@ -11,6 +11,7 @@ import { openDataDirectory, type DataDirectory } from '#node/store/data-director
 import { sha256 } from '#base/crypto.js';
 import type { DiskEngine } from '#node/store/engines/engine.js';
 import { COMPILED, rocksdbPackage } from './rocksdb-binaries.js';
+import { sampled } from '../../runs.js';
 
 const made: string[] = [];
 process.on('exit', () => {
@@ -24,6 +25,19 @@ export function temporaryDirectory(): string {
   return path;
 }
 
+/** @returns a function that gives a new copy of the directory, which `build` fills only once */
+export function copiesOf(build: (path: string) => Promise<void>): () => Promise<string> {
+  const newPath = (): string => join(temporaryDirectory(), 'data');
+  let model: Promise<string> | undefined;
+  const buildModel = (path: string): Promise<string> => build(path).then(() => path);
+  return async () => {
+    model ??= buildModel(newPath());
+    const copy = newPath();
+    cpSync(await model, copy, { recursive: true });
+    return copy;
+  };
+}
+
 /** Asked in a child process, because tests must be declared synchronously and the product's answer is a promise. */
 function rocksdbLoads(): boolean {
   const module = new URL('../../../../src/node/store/engines/engine.js', import.meta.url).href;
@@ -33,6 +47,9 @@ function rocksdbLoads(): boolean {
 
 /** The engines whose binding loads under this Node; at least LevelDB. */
 export const diskEngines: readonly DiskEngine[] = rocksdbLoads() ? ['rocksdb', 'leveldb'] : ['leveldb'];
+
+/** For the tests of code above the engines, which only the full run repeats with the second one. */
+export const sampledEngines = sampled(diskEngines, 2);
 
 export const hasRocksdb = diskEngines.includes('rocksdb');
 /** For the title of a test that is skipped without it. */

@@ -21,10 +21,10 @@ import { NO_WRITES, type LedgerSnapshot, type LedgerWrites } from '#audit/storag
 import { encodeKeptSnapshot } from '#audit/kept-snapshot.js';
 import { openDataDirectory } from '#node/store/index.js';
 import { directoryFor } from '../../../../support/directory-for.js';
-import { asked, diskEngines, openNode } from '../../../../support/node/store/harness.js';
+import { asked, openNode, sampledEngines } from '../../../../support/node/store/harness.js';
 import type { DetachedBody } from '#audit/types.js';
 
-for (const engine of diskEngines) {
+for (const engine of sampledEngines) {
   test.serial(
     `${engine}: a rebuild loses only the damaged value and keeps the old ledger, also after crashes`,
     async (t) => {

@@ -18,6 +18,7 @@ import { JournalFile } from '#node/store/journal/file.js';
 import { seeded, temporaryDirectory } from '../../../../support/node/store/harness.js';
 import { contentsAfter } from '../../../../support/node/store/journal-writer.js';
 import { linuxTest, openFilesIn } from '../../../../support/open-files.js';
+import { runs } from '../../../../support/runs.js';
 
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 const put = (key: string, value: Uint8Array | string): Operation => ({
@@ -276,7 +277,7 @@ test('kill -9 at any moment, also while files are given up and written again, lo
   const path = join(temporaryDirectory(), 'journal');
   const random = seeded(23);
   let done = 0;
-  for (let life = 0; life < 8; life++) {
+  for (let life = 0; life < runs(8, 3); life++) {
     const child = spawn(
       process.execPath,
       [join(import.meta.dirname, '../../../../support/node/store/journal-writer.js'), path, String(done + 1)],

@@ -9,7 +9,7 @@ import { openDataDirectory, recordedEngine, type DataDirectory } from '#node/sto
 import { encodeIdentity, layoutOf, readIdentity } from '#node/store/directory-files.js';
 import { chooseEngine, type DiskEngine } from '#node/store/engines/engine.js';
 import { moveLedger } from '#node/store/ledger/move.js';
-import { asked, hasRocksdb, openNode, temporaryDirectory } from '../../../../support/node/store/harness.js';
+import { asked, hasRocksdb, openNode, copiesOf } from '../../../../support/node/store/harness.js';
 import { build, outcome } from '../../../../support/node/store/known-directory.js';
 import { needs } from '../../../../support/needs.js';
 import { replaceFs } from '../../../../support/replaced-fs.js';
@@ -20,11 +20,11 @@ const ledgers = (path: string): string[] =>
     .filter((name) => name.startsWith('ledger'))
     .sort();
 
-async function known(engine: DiskEngine): Promise<string> {
-  const path = join(temporaryDirectory(), 'data');
-  await build(path, engine);
-  return path;
-}
+const copies = {
+  rocksdb: copiesOf((path) => build(path, 'rocksdb')),
+  leveldb: copiesOf((path) => build(path, 'leveldb')),
+};
+const known = (engine: DiskEngine): Promise<string> => copies[engine]();
 
 for (const [from, to] of [
   ['rocksdb', 'leveldb'],

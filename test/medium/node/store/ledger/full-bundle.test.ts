@@ -16,6 +16,7 @@ import { bundleKey } from '#node/store/ledger/values.js';
 import { seal } from '#node/store/sealed-value.js';
 import { Random } from '../../../../support/evidence/random.js';
 import { GATE, ListingDevice } from '../../../../support/state-machine/recording.js';
+import { runs } from '../../../../support/runs.js';
 
 const file = (name: string): Uint8Array =>
   readFileSync(fileURLToPath(new URL(`../../../../../../test/fixtures/formats/${name}`, import.meta.url)));
@@ -33,7 +34,7 @@ function anyLeaves(random: Random): readonly Uint8Array[] {
 
 test('any full bundle is read back as it was, compressed or not, and only under its own key', async (t) => {
   const random = new Random(41);
-  for (let round = 0; round < 12; round++) {
+  for (let round = 0; round < runs(12); round++) {
     const leaves = anyLeaves(random);
     const key = bundleKey(random.below(2 ** 32));
     for (const compress of [true, false]) {

@@ -13,10 +13,9 @@ import { logIndex, type Entry } from '#raft/types.js';
 import type { DataDirectory } from '#node/store/data-directory.js';
 import { journalEngine } from '#node/store/journal/journal.js';
 import { openKeyValueStore } from '#node/store/engines/kv.js';
-import { HARD_STATE_KEY, blockKey } from '#node/store/raft-log/outline.js';
+import { HARD_STATE_KEY, WALKED_BYTES, blockKey } from '#node/store/raft-log/outline.js';
 import { monoNs } from '#base/time/types.js';
 import {
-  diskEngines,
   entries,
   entry,
   hardState,
@@ -27,20 +26,20 @@ import {
   plain,
   readEntries,
   temporaryDirectory,
+  copiesOf,
 } from '../../../../support/node/store/harness.js';
 
-const engine = diskEngines[0] ?? 'leveldb';
+/** Only the ledger uses it, so the one that opens faster will do. */
+const engine = 'leveldb';
 
 /** 90 entries, three a block, of term 2, voted for n2. */
-async function build(): Promise<string> {
-  const path = temporaryDirectory();
+const build = copiesOf(async (path) => {
   const node = await openNode(path, engine);
   for (let i = 1; i <= 90; i += 3) {
     await persist(node.log, { hardState: hardState(2, 'n2', i - 1), entries: entries(i, i + 2, 2) });
   }
   await node.close();
-  return path;
-}
+});
 
 /** Changes one value of the log's database, as a disk or a database would: without a word. */
 async function alter(
@@ -151,8 +150,9 @@ for (const [met, meet] of [
   test(`an old block that turns out damaged ${met} is noted, and the next start repairs it`, async (t) => {
     const path = temporaryDirectory();
     let node = await openNode(path, engine);
-    const payload = new Uint8Array(100_000);
-    for (let i = 1; i <= 240; i += 2) {
+    // Entry 11 lies before the part that a start walks through.
+    const payload = new Uint8Array(Math.ceil(WALKED_BYTES / 130));
+    for (let i = 1; i <= 150; i += 2) {
       await persist(node.log, {
         hardState: hardState(1),
         entries: [entry(i, 1, payload), entry(i + 1, 1, payload)],
@@ -165,7 +165,7 @@ for (const [met, meet] of [
     await t.throwsAsync(meet(node), { code: 'LOG_RECORD_DAMAGED', message: /Start the node/ });
     await node.close();
     node = await openSuspect(path, engine, {});
-    t.is(node.suspect?.repair?.until, 240 as never);
+    t.is(node.suspect?.repair?.until, 150 as never);
     t.is(Number((await loaded(node.log)).lastIndex), 10);
     await node.close();
   });

@@ -13,7 +13,6 @@ import { blockKey } from '#node/store/raft-log/outline.js';
 import { MARKER_KEY } from '#node/store/raft-log/trim.js';
 import { memoryDisk, memoryEngine, type MemoryDisk } from '#node/store/engines/memory.js';
 import {
-  diskEngines,
   entries,
   entry,
   hardState,
@@ -23,6 +22,7 @@ import {
   readEntries,
   seeded,
   temporaryDirectory,
+  sampledEngines,
 } from '../../../../support/node/store/harness.js';
 import { bench, compact } from '../../../../support/node/store/log-bench.js';
 import { runs } from '../../../../support/runs.js';
@@ -42,7 +42,7 @@ const engines: readonly { readonly name: string; readonly make: () => () => Prom
       return () => Promise.resolve(journalEngine(path));
     },
   },
-  ...diskEngines.map((name) => ({
+  ...sampledEngines.map((name) => ({
     name,
     make: () => {
       const path = join(temporaryDirectory(), 'raft');

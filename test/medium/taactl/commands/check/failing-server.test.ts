@@ -8,6 +8,7 @@ import { DAY, HOUR } from '#base/time/types.js';
 import { encodeIndex, readIndex, type EvidenceIndex } from '#evidence/published/index-file.js';
 import { MAX_INDEX_BYTES } from '#evidence/published/names.js';
 import { publishedSite, serveFolder, type Fault } from '../../../../support/evidence/published-site.js';
+import { sampled } from '../../../../support/runs.js';
 
 const UNFETCHED = { code: 6, next: 'fetchEvidence' };
 
@@ -48,11 +49,11 @@ const faults: Record<string, readonly [Fault, RegExp]> = {
   ],
 };
 
-for (const [what, [fault, cause]] of Object.entries(faults))
+for (const [turn, [what, [fault, cause]]] of Object.entries(faults).entries())
   test(`a server that ${what} is named, and the cache answers if it can`, async (t) => {
     const site = await publishedSite(t, { records: true });
     const server = await serveFolder(t, site.www);
-    for (const name of ['evidence.index', 'genesis', 'tsa1.evidence', site.list]) {
+    for (const name of sampled(['evidence.index', 'genesis', 'tsa1.evidence', site.list], 2, turn)) {
       server.faults.clear();
       server.faults.set(name, fault);
       const result = await site.check(server.address);
