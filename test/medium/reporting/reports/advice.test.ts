@@ -1,7 +1,6 @@
 /** Tests a monthly report's advice to a subscriber whose TSAs could not issue at the end of the month, and its text about a spare TSA. */
 
 import test from 'ava';
-import { encode } from '#base/cbor.js';
 import { colours } from '#reporting/reports/rendering/colours.js';
 import { resultMessagesIn } from '#reporting/reports/rendering/result/messages.js';
 import { Calendar } from '../../../support/reporting/reports/calendar.js';
@@ -12,16 +11,12 @@ const { advice } = resultMessagesIn('en');
 
 /** A TSA that has run with the key `old` since the end of October. */
 class OneTsa extends Calendar {
+  override bypassesStateMachine = true;
   readonly device: string;
 
   constructor() {
     super('2026-10-30');
     this.device = this.join('old', '2026-10-30T01:00:00Z');
-  }
-
-  /** A month needs 9,000 records only to show that the cluster ran. These cost little, because they bypass the state machine. */
-  override compared(node: string, label: string): void {
-    this.cluster.leaves.push(encode({ v: 1, type: 'other', node, time: at(label) }));
   }
 
   key(

@@ -20,6 +20,7 @@ const NOTHING = ['Nothing, except to keep this report.'];
 
 /** A TSA that has run since 21 October. */
 class Running extends Calendar {
+  override bypassesStateMachine = true;
   readonly device: string;
 
   constructor(version?: number) {
@@ -47,6 +48,8 @@ class Running extends Calendar {
 
   /** Announces an interruption for everybody on 10 November, from 01:12 to 03:12. */
   announce(): void {
+    // The interruption begins only if the state machine sees the time pass.
+    this.bypassesStateMachine = false;
     const period = { from: at('2026-11-10T01:12:00Z'), until: at('2026-11-10T03:12:00Z') };
     const scope = { of: 'all', name: '' } as const;
     this.give('2026-11-01T03:00:00Z', { command: 'suspendService', scope, ...period, reason: 'a move' });

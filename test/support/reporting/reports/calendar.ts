@@ -3,6 +3,7 @@
  * hours, and gets a lease of twelve hours.
  */
 
+import { encode } from '#base/cbor.js';
 import type { Language } from '#base/language.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { genesisOf } from '../../state-machine/cluster.js';
@@ -22,6 +23,8 @@ const audit = new Map([
 export class Calendar extends MonthLog {
   /** The TSAs that ask for audits: the name of the key that each one uses, by device id. */
   readonly running = new Map<string, string>();
+  /** A month needs 9,000 records only to show that the cluster ran. They cost little if they bypass the state machine. */
+  bypassesStateMachine = false;
   #nextStepMs: number;
 
   constructor(born: string, version = SUPPORTED_VERSION) {
@@ -35,7 +38,7 @@ export class Calendar extends MonthLog {
       const after = (seconds: number): string => new Date(this.#nextStepMs + seconds * 1_000).toISOString();
       if (this.#nextStepMs % AUDIT_INTERVAL_MS !== 0) {
         // An audit of the story may have taken this very second.
-        if (at(after(0)) >= this.cluster.now) this.compared('n2', after(0), 0n);
+        if (at(after(0)) >= this.cluster.now) this.#showLife(after(0));
         continue;
       }
       this.synchronised('n1', after(0));
@@ -43,6 +46,12 @@ export class Calendar extends MonthLog {
         this.audit(device, key, after(2 * place));
     }
     return label;
+  }
+
+  #showLife(label: string): void {
+    if (this.bypassesStateMachine)
+      this.cluster.leaves.push(encode({ v: 1, type: 'other', node: 'n2', time: at(label) }));
+    else this.compared('n2', label, 0n);
   }
 
   /** The cluster records nothing from now until this time. */
