@@ -8,6 +8,7 @@
  */
 
 import type { Ledger } from '#audit/ledger.js';
+import type { LedgerStore } from '#audit/storage.js';
 import type { StateMachine } from '#state-machine/api.js';
 import type { Raft } from '#raft/driver-api.js';
 import { nodeId } from '#raft/types.js';
@@ -263,6 +264,9 @@ export class NodeCore {
   get clusterTimeNow(): bigint {
     return this.#running.replica.appliedTime;
   }
+
+  /** Reads a detached body, also one that is applied and not yet written. */
+  readonly readBody: LedgerStore['readBody'] = (hash, done) => this.#running.replica.readBody(hash, done);
 
   /** The reason codes for which this node does not do all of its work; empty if it is healthy. */
   impairments(): readonly string[] {

@@ -12,6 +12,7 @@
  */
 
 import type { Applied, StateMachine, StateMachineEvent } from '#state-machine/api.js';
+import { hexOf } from '#base/bytes.js';
 import type { Ledger } from '#audit/ledger.js';
 import { NO_WRITES, type LedgerStore, type LedgerWrites } from '#audit/storage.js';
 import type { DetachedBody, TreeHead } from '#audit/types.js';
@@ -73,6 +74,8 @@ export class Replica {
   /** The term of the last applied entry; null until this replica has applied one. */
   #appliedTerm: number | null = null;
   #bodies: DetachedBody[] = [];
+  /** The bodies that are applied, but perhaps not in the store yet, by their hash. */
+  readonly #unwrittenBodies = new Map<string, DetachedBody>();
   #checkpoints: { size: number; note: Uint8Array }[] = [];
   /** The entry, tree size and state machine version of the last ledger snapshot. */
   #snapshot: { readonly index: number; readonly size: number; readonly version: number };
@@ -171,6 +174,13 @@ export class Replica {
       this.#toKeep = { index, encoded: encodeKeptSnapshot(snapshot) };
   }
 
+  /** An order is answered before its body is written, and the person may ask for that body at once. */
+  readonly readBody: LedgerStore['readBody'] = (hash, done) => {
+    const unwritten = this.#unwrittenBodies.get(hexOf(hash));
+    if (unwritten === undefined) this.#store.readBody(hash, done);
+    else done(null, unwritten);
+  };
+
   /**
    * Deletes detached bodies, the erasable data that is stored beside the log. A snapshot is written first, so
    * that the stored ledger holds the record that says why the bodies are missing.
@@ -234,7 +244,10 @@ export class Replica {
     const applied: Applied = this.#stateMachine.apply(given, this.#ledger.size);
     if (applied.before !== undefined) this.#keep(before, applied.before, applied.leaves);
     for (const leaf of applied.leaves) this.#ledger.append(leaf);
-    if (applied.bodies.length > 0) this.#bodies.push(...applied.bodies);
+    for (const body of applied.bodies) {
+      this.#bodies.push(body);
+      this.#unwrittenBodies.set(hexOf(body.hash), body);
+    }
     if (applied.boundary) this.#listener.boundary(this.#ledger.head());
     for (const event of applied.events) this.#listener.event(event, entry);
   }
@@ -288,7 +301,10 @@ export class Replica {
     this.#bodies = [];
     this.#checkpoints = [];
     const writes = { ...parts, bodies, checkpoints };
-    const done = (): void => this.#ledger.written(parts);
+    const done = (): void => {
+      this.#ledger.written(parts);
+      for (const { hash } of bodies) this.#unwrittenBodies.delete(hexOf(hash));
+    };
     if (withSnapshot) this.#writeSnapshot(writes, done);
     else this.#submit(writes, done);
   }

@@ -277,7 +277,7 @@ export class NodeBackendAdapter {
       },
       body: async (hash) => {
         const body = await this.#read<{ salt: Uint8Array; bytes: Uint8Array } | null>((done) =>
-          core.options.environment.storage.ledger.readBody(hash, done),
+          core.readBody(hash, done),
         );
         if (body === null && !core.catchUp.hasBodies) throw stillFetching(core);
         if (body === null && this.#options.integrity.mayHaveLost(hash)) throw new RpcError('LEDGER_DAMAGED');

@@ -2,6 +2,8 @@
 
 import test from 'ava';
 import { Ledger } from '#audit/ledger.js';
+import type { DetachedBody } from '#audit/types.js';
+import { promisifyCall } from '#node/store/index.js';
 import type { StateMachine } from '#state-machine/api.js';
 import { lastCommitted } from '#node/core/replay.js';
 import { MAX_REPLAY, Replica } from '#node/core/replica.js';
@@ -27,14 +29,14 @@ class CountingStore extends MemoryLedgerStore {
 }
 
 /** A replica that syncs every ten seconds. `run` applies a number of entries each second. */
-function replicaWith({ stateBytes = 1000, recordsPerEntry = 0 } = {}) {
+function replicaWith({ stateBytes = 1000, recordsPerEntry = 0, bodies = [] as DetachedBody[] } = {}) {
   let now = 0n;
   const store = new CountingStore();
   const leaves = Array.from({ length: recordsPerEntry }, () => new Uint8Array(1));
   const stateMachine = {
     snapshot: () => new Uint8Array(stateBytes),
     stateMachineVersion: (): number => 7,
-    apply: () => ({ leaves, bodies: [], events: [], boundary: false }),
+    apply: () => ({ leaves, bodies, events: [], boundary: false }),
   };
   const ignored = (): void => undefined;
   const replica = new Replica(
@@ -90,6 +92,18 @@ test('a new version, an erasure and a stop each write a snapshot', (t) => {
   t.is(store.snapshots, 3);
   replica.close(() => undefined);
   t.is(store.snapshots, 4);
+});
+
+test('a body can be read as soon as its entry is applied, and until it is erased', async (t) => {
+  const body = { hash: new Uint8Array(32), salt: new Uint8Array(32), bytes: Uint8Array.of(1) };
+  const { replica } = replicaWith({ bodies: [body] });
+  const read = () => promisifyCall<DetachedBody | null>((done) => replica.readBody(body.hash, done));
+  const payload = new Uint8Array(0);
+  replica.apply([{ index: logIndex(1), term: term(1), kind: 'command', time: 0n, payload }]);
+  t.deepEqual(await read(), body);
+  replica.erase([body.hash]);
+  await promisifyCall((done) => replica.close(done));
+  t.is(await read(), null);
 });
 
 test('the ledger is synced at its interval whenever anything was written, with or without a snapshot', (t) => {
