@@ -231,7 +231,7 @@ export const createNoticeRenderer = ({ env, options, faults, components }: NodeC
       noticeText: (...which) => components().stateMachine.noticeText(...which),
     },
     ledger: () => components().ledger,
-    body: (hash, done) => env.storage.ledger.readBody(hash, (_error, body) => done(body ?? null)),
+    body: (hash, done) => components().replica.readBody(hash, (_error, body) => done(body ?? null)),
     document: (hash, done) => {
       if (env.documents === undefined) done(null);
       else env.documents.get(hash, (_error, document) => done(document?.bytes ?? null));
