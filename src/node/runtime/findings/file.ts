@@ -11,32 +11,16 @@ import type { FindingStore, ActiveFinding } from './board.js';
 const FORMAT = 1;
 const RETRY_MS = 10_000;
 
-/**
- * After a rollback, 0.17.0 would show each of these as a problem that nothing ends. So they are stored under a key that it ignores.
- * Later releases skip a code that they do not know (./board.ts).
- */
-const UNKNOWN_TO_0_17: readonly string[] = ['UNIT_REVOKED', 'UNIT_REVOCATION_DISMISSED', 'UNIT_CRL_UNREAD'];
-
-function encode(all: readonly ActiveFinding[]): string {
-  const { findings = [], laterFindings } = Object.groupBy(all, ({ code }) =>
-    UNKNOWN_TO_0_17.includes(code) ? 'laterFindings' : 'findings',
-  );
-  return `${JSON.stringify({ v: FORMAT, findings, laterFindings })}\n`;
-}
-
 const isText = (value: unknown): value is string => typeof value === 'string';
 
 function decode(text: string): readonly ActiveFinding[] {
-  const { v, findings, laterFindings = [] } = JSON.parse(text) as Readonly<Record<string, unknown>>;
-  if (v !== FORMAT || !Array.isArray(findings) || !Array.isArray(laterFindings))
-    throw new Error('its format is unknown');
-  return findings
-    .concat(laterFindings)
-    .map(({ code, about, message, data }: Readonly<Record<string, unknown>>) => {
-      if (isText(code) && isText(about) && isText(message) && Array.isArray(data) && data.every(isText))
-        return { code, about, message, data };
-      throw new Error('a finding is incomplete');
-    });
+  const { v, findings } = JSON.parse(text) as { readonly v?: unknown; readonly findings?: unknown };
+  if (v !== FORMAT || !Array.isArray(findings)) throw new Error('its format is unknown');
+  return findings.map(({ code, about, message, data }: Readonly<Record<string, unknown>>) => {
+    if (isText(code) && isText(about) && isText(message) && Array.isArray(data) && data.every(isText))
+      return { code, about, message, data };
+    throw new Error('a finding is incomplete');
+  });
 }
 
 export class FindingFile implements FindingStore {
@@ -90,7 +74,7 @@ export class FindingFile implements FindingStore {
     const findings = this.#wanted;
     if (findings === null) return;
     try {
-      await writeFileAtomically(this.#path, Buffer.from(encode(findings)));
+      await writeFileAtomically(this.#path, Buffer.from(`${JSON.stringify({ v: FORMAT, findings })}\n`));
       if (this.#wanted === findings) this.#wanted = null;
       this.#unsaved.update(null);
     } catch (error) {
