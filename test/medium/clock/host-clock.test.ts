@@ -367,7 +367,7 @@ test('the slew bound is the last one that chronyd reads, including files that th
     });
   t.is(await bound('confdir @/a @/b'), 500, 'of two files with one name that in the first folder');
   t.is(await bound('confdir @/b @/a'), 4);
-  for (const line of ['include @/none', 'include @/*/15.conf', 'include @/a/[12]*', 'include @/self.conf'])
+  for (const line of ['include @/none', 'include @/*/15.conf', 'include @/a/[!1]*', 'include @/self.conf'])
     await t.throwsAsync(bound('maxslewrate 7', line), undefined, line);
   await t.throwsAsync(bound('confdir conf.d'), { message: /which files are meant by conf\.d/ });
 });

@@ -196,13 +196,37 @@ test.serial('a fast slew in a file whose include cannot be read is no verdict', 
 test.serial('the remedy for an include that only chronyd can follow is to rewrite the line', async (t) => {
   const file = writeDefaultChronyFile(t);
   const folder = join(dirname(file), 'conf.d');
-  for (const line of [`confdir ${folder} # our settings`, `include ${folder}/[0-9]*.conf`]) {
+  for (const line of ['confdir conf.d', `include ${folder}/[[:digit:]]*.conf`]) {
     writeFileSync(file, `maxslewrate 500\n${line}\n`);
     const [verdict] = await judgeSlew({ file });
     t.is(verdict?.kind, 'unreadable', line);
     t.regex(verdict?.slew?.remedy ?? '', /^write that include or confdir with/, line);
   }
 });
+
+chronyTest(
+  'a set in an include, and a comment after a confdir, give the rate that chronyd reads',
+  async (t) => {
+    const file = writeDefaultChronyFile(t);
+    const folder = dirname(file);
+    mkdirSync(join(folder, 'more'));
+    for (const [name, ppm] of Object.entries({ 'conf.d/10': 1, 'conf.d/20': 2, 'conf.d/x': 3, 'more/y': 4 }))
+      writeFileSync(join(folder, `${name}.conf`), `maxslewrate ${ppm}\n`);
+    const rates = {
+      'include @/conf.d/[0-9]*.conf': 2,
+      'include @/conf.d/[1a-c]?.conf': 1,
+      'include @/conf.d/[3-9]*.conf': 500,
+      'confdir @/conf.d # our settings': 3,
+      'confdir @/conf.d #was @/more': 4,
+    };
+    for (const [line, maxSlewPpm] of Object.entries(rates)) {
+      writeFileSync(file, `maxslewrate 500\n${line.replaceAll('@', folder)}\n`);
+      const printed = execFileSync(chronydPath ?? '', ['-p', '-f', file], { encoding: 'utf8' });
+      t.is(printed.match(/^maxslewrate .*/gm)?.at(-1), `maxslewrate ${maxSlewPpm}`, line);
+      t.like(await judgeSlew({ file }), [{ kind: 'covered', adjustments: { maxSlewPpm } }], line);
+    }
+  },
+);
 
 test.serial('a confdir that does not exist is ignored, as chronyd ignores it', async (t) => {
   const file = writeDefaultChronyFile(t);

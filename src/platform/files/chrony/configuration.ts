@@ -14,6 +14,8 @@ import { DEFAULT_MAX_SLEW_PPM, parseChronyConf, type ChronyLine, type LeapSecond
 /** chrony's own limit for nested includes. */
 const MAX_DEPTH = 10;
 const MAX_FILES = 256;
+/** A set such as [0-9], which means the same in a glob pattern and in a regular expression. */
+const PLAIN_SET = /\[[\w-]+\]/g;
 
 /** Where Debian and Ubuntu keep the configuration, and where RHEL and SUSE do. */
 export const CHRONY_FILES = ['/etc/chrony/chrony.conf', '/etc/chrony.conf'] as const;
@@ -132,9 +134,9 @@ async function listMatchingFiles(
   access: ChronyFileAccess,
   missing: MissingFolder,
 ): Promise<readonly string[]> {
-  // Bracket patterns and wildcards in folder names are not supported, because nobody uses them. Relative paths are refused, because they
-  // depend on where chronyd was started.
-  if (!isAbsolute(folder) || /[*?[\\]/.test(folder) || /[[\\]/.test(pattern))
+  // Wildcards in folder names and escapes are not supported, because nobody uses them. Relative paths are refused, because they depend on
+  // where chronyd was started.
+  if (!isAbsolute(folder) || /[*?[\\]/.test(folder) || /[[\\]/.test(pattern.replaceAll(PLAIN_SET, '')))
     throw new UnclearIncludeError(`which files are meant by ${join(folder, pattern)} cannot be told`);
   const literal = pattern.replace(/[.+^${}()|]/g, '\\$&');
   const hidden = pattern.startsWith('.') ? '' : '(?!\\.)';

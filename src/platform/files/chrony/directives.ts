@@ -24,6 +24,15 @@ export type ChronyLine =
   /** Folders whose `*.conf` files are read. `sourcedir` is ignored, because its files only name servers. */
   | { readonly kind: 'confdir'; readonly folders: readonly string[] };
 
+/**
+ * chronyd takes the words of a comment after `confdir` for folders, and ignores those that do not exist. So such a line works, and only an
+ * absolute path in the comment can add files.
+ */
+function withoutComment(folders: readonly string[]): readonly string[] {
+  const start = folders.findIndex((folder) => /^[#!;%]/.test(folder));
+  return start < 0 ? folders : folders.filter((folder, at) => at < start || folder.startsWith('/'));
+}
+
 function parseLine(line: string): readonly ChronyLine[] {
   const [directive = '', ...values] = line.trim().split(/\s+/);
   const [value = ''] = values;
@@ -43,7 +52,7 @@ function parseLine(line: string): readonly ChronyLine[] {
     case 'include':
       return [{ kind: 'include', pattern: value }];
     case 'confdir':
-      return [{ kind: 'confdir', folders: values }];
+      return [{ kind: 'confdir', folders: withoutComment(values) }];
     default:
       return [];
   }
