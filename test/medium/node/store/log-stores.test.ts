@@ -19,8 +19,8 @@ import {
   readEntries,
   seeded,
   temporaryDirectory,
-  sampledEngines,
 } from '../../../support/node/store/harness.js';
+import { sampledEngines } from '../../../support/node/store/sampled-engines.js';
 import { runs } from '../../../support/runs.js';
 
 interface Opened {

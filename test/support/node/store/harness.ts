@@ -11,7 +11,6 @@ import { openDataDirectory, type DataDirectory } from '#node/store/data-director
 import { sha256 } from '#base/crypto.js';
 import type { DiskEngine } from '#node/store/engines/engine.js';
 import { COMPILED, rocksdbPackage } from './rocksdb-binaries.js';
-import { sampled } from '../../runs.js';
 
 const made: string[] = [];
 process.on('exit', () => {
@@ -47,9 +46,6 @@ function rocksdbLoads(): boolean {
 
 /** The engines whose binding loads under this Node; at least LevelDB. */
 export const diskEngines: readonly DiskEngine[] = rocksdbLoads() ? ['rocksdb', 'leveldb'] : ['leveldb'];
-
-/** For the tests of code above the engines, which only the full run repeats with the second one. */
-export const sampledEngines = sampled(diskEngines, 2);
 
 export const hasRocksdb = diskEngines.includes('rocksdb');
 /** For the title of a test that is skipped without it. */

@@ -21,7 +21,8 @@ import { NO_WRITES, type LedgerSnapshot, type LedgerWrites } from '#audit/storag
 import { encodeKeptSnapshot } from '#audit/kept-snapshot.js';
 import { openDataDirectory } from '#node/store/index.js';
 import { directoryFor } from '../../../../support/directory-for.js';
-import { asked, openNode, sampledEngines } from '../../../../support/node/store/harness.js';
+import { asked, openNode } from '../../../../support/node/store/harness.js';
+import { sampledEngines } from '../../../../support/node/store/sampled-engines.js';
 import type { DetachedBody } from '#audit/types.js';
 
 for (const engine of sampledEngines) {

@@ -22,8 +22,8 @@ import {
   readEntries,
   seeded,
   temporaryDirectory,
-  sampledEngines,
 } from '../../../../support/node/store/harness.js';
+import { sampledEngines } from '../../../../support/node/store/sampled-engines.js';
 import { bench, compact } from '../../../../support/node/store/log-bench.js';
 import { runs } from '../../../../support/runs.js';
 
