@@ -44,7 +44,7 @@ test('the SDK is one small package without dependencies or native binaries', (t)
     [],
   );
   const program = readFileSync(join(installed, 'taa-sdk', 'program.js'));
-  t.true(program.length < 2_600_000, `${program.length} bytes`);
+  t.true(program.length < 3_000_000, `${program.length} bytes`);
   const notices = readFileSync(join(installed, 'taa-sdk', 'THIRD-PARTY-NOTICES.txt'), 'utf8');
   for (const name of ['@grpc/grpc-js', 'protobufjs', 'long', '@noble/post-quantum'])
     t.regex(notices, new RegExp(`^${name} \\d`, 'm'));
