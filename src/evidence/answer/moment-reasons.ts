@@ -84,8 +84,8 @@ export function deviceCause(judged: JudgedMoment): readonly Reason[] {
   const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.inForce : [];
   if (doubt !== undefined) return doubtReasons(doubt, judged.leapTable);
   if (judged.isOfOtherDevice) return otherDeviceCause(judged);
+  if (isNoWithheldForRecovery(judged)) return [{ code: 'RECOVERY_UNEXPLAINED' }];
   const unproven = findUnprovenNo(judged);
-  if (unproven !== undefined && judged.unexplained === 'recovery') return [{ code: 'RECOVERY_UNEXPLAINED' }];
   if (unproven !== undefined) return [{ code: 'OTHER_DEVICE_POSSIBLE', quoted: unproven.reasons }];
   const decisive = findDecisivePart(judged);
   if (decisive !== undefined) return decisive.reasons;
@@ -113,6 +113,10 @@ export function findDecisivePart(judged: JudgedMoment): Part | undefined {
 export const findUnprovenNo = (judged: JudgedMoment): Part | undefined =>
   judged.mayBeForbidden ? listParts(judged).find(({ answer }) => answer === 'no') : undefined;
 
+/** Current doubts decide such a No. They do not show whether a prohibition has ended. */
+const isNoWithheldForRecovery = (judged: JudgedMoment): boolean =>
+  judged.unexplained === 'recovery' && findUnprovenNo(judged) !== undefined;
+
 /** Which other evidence could decide. Empty unless this evidence is of another device, or may lack a record that would take back a No. */
 function undecidedReasons(judged: JudgedMoment): readonly Reason[] {
   const { answer, mayBeForbidden, signer } = judged;
@@ -132,7 +136,7 @@ function undecidedReasons(judged: JudgedMoment): readonly Reason[] {
 
 function adviceToDecide(judged: JudgedMoment, own: JudgedMoment): readonly Reason[] {
   const { askAgainAt, isOfAnotherMoment, signer, leapTable } = judged;
-  if (askAgainAt === undefined && own.unexplained === 'recovery') return [{ code: 'ADD_CURRENT_DOUBTS' }];
+  if (askAgainAt === undefined && isNoWithheldForRecovery(own)) return [{ code: 'ADD_CURRENT_DOUBTS' }];
   // No date can be named, because a stopped TSA may get no further record until its release.
   if (askAgainAt === undefined) return [{ code: 'CHECK_AGAINST_LOG' }];
   if (!isOfAnotherMoment) return [{ code: 'CHECK_WITH_LATER_EVIDENCE', at: askAgainAt, leapTable }];

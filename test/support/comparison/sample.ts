@@ -26,6 +26,7 @@ const CHOSEN_HISTORIES = [
   676, // a closing, and a token on record
   331, // a No about a pair
   32, // a No that only the log shows
+  1301, // a recovery, and a stop that may have ended
 ];
 
 export const SAMPLE = {
