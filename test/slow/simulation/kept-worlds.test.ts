@@ -287,3 +287,8 @@ test('the leader hands over to the preferred site while the world waits for an a
   t.is(violation, null);
   t.is(leaderTerms, 3);
 });
+
+test('a notice that is sent again may have gained the line about its time (seed 167)', (t) => {
+  // NumberNamesOneNotice: a later record with the notice's time showed a clock without time.
+  t.is(runWorld(describeSeed(167)).violation, null);
+});

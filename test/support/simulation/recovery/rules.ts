@@ -112,8 +112,9 @@ export class TsaRules {
     this.#certificates.set(sequence, certificate);
   }
 
-  /** NumberNamesOneNotice. */
-  #noticed({ notice, topic, text }: NoticeMessage): void {
+  /** NumberNamesOneNotice. A notice that is sent again may gain or lose the line about its time, because the node has read more records. */
+  #noticed({ notice, topic, text: sent }: NoticeMessage): void {
+    const text = sent.replace(/^(A clock of ours had no time|The true time may be later).*\n/m, '');
     const known = this.#notices.get(notice) ?? text;
     demand(
       !this.#numbersJump || known === text,
