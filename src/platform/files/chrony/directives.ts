@@ -25,8 +25,8 @@ export type ChronyLine =
   | { readonly kind: 'confdir'; readonly folders: readonly string[] };
 
 /**
- * chronyd takes the words of a comment after `confdir` for folders, and ignores those that do not exist. So such a line works, and only an
- * absolute path in the comment can add files.
+ * chronyd takes the words of a comment after `confdir` for folders, and ignores those that do not exist. So such a line works. An absolute
+ * path in the comment is followed. Any other word is assumed to name no folder with chrony's settings in chronyd's working directory.
  */
 function withoutComment(folders: readonly string[]): readonly string[] {
   const start = folders.findIndex((folder) => /^[#!;%]/.test(folder));
