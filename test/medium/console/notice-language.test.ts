@@ -38,6 +38,7 @@ async function consoleWithNotices(t: ExecutionContext) {
     ledger: () => leafRangesOf(leaves),
     body: (hash, done) => done(bodies.get(hexOf(hash)) ?? null),
     document: (_hash, done) => done(null),
+    leaderHasTime: () => true,
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),
     leapTable: () => builtinLeapTable,
     contact: undefined,

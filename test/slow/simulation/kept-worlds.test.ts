@@ -288,7 +288,7 @@ test('the leader hands over to the preferred site while the world waits for an a
   t.is(leaderTerms, 3);
 });
 
-test('a notice that is sent again may have gained the line about its time (seed 167)', (t) => {
-  // NumberNamesOneNotice: a later record with the notice's time showed a clock without time.
+test('a notice that is sent again may say more about its time (seed 167)', (t) => {
+  // NumberNamesOneNotice: the leader had no time, and a record showed that only after the notice was sent.
   t.is(runWorld(describeSeed(167)).violation, null);
 });

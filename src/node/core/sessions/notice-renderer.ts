@@ -28,18 +28,16 @@ import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import { parseIdentity } from '#evidence/identity.js';
 import { recordAs } from '#state-machine/records/index.js';
 import type { Language } from '#base/language.js';
-import type { ContainedFaults, Job } from '../health/contained-faults.js';
-import { NoticeTimes, type LeafRanges } from './notice-times.js';
+import type { Job } from '../health/contained-faults.js';
+import { NoticeTimes, type NoticeTimesDeps } from './notice-times.js';
 
 const utf8 = new TextDecoder('utf-8');
 
 type Done<T> = (value: T) => void;
 
-export interface NoticeRendererDeps {
+export interface NoticeRendererDeps extends NoticeTimesDeps {
   readonly cluster: string;
-  readonly faults: ContainedFaults;
   readonly stateMachine: Pick<StateMachine, 'device' | 'noticeText'>;
-  readonly ledger: () => LeafRanges;
   /** Null if it was erased, or is not here. */
   readonly body: (hash: Uint8Array, done: Done<DetachedBody | null>) => void;
   /** A document of the register; null if it was erased, or is not here. */
@@ -81,7 +79,7 @@ export class NoticeRenderer {
 
   constructor(deps: NoticeRendererDeps) {
     this.#deps = deps;
-    this.#times = new NoticeTimes(deps.ledger, deps.faults);
+    this.#times = new NoticeTimes(deps);
   }
 
   /** Whether a notice that cannot be rendered now may only lack a record or a body that is still being fetched. */
@@ -231,6 +229,7 @@ export const createNoticeRenderer = ({ env, options, faults, components }: NodeC
       noticeText: (...which) => components().stateMachine.noticeText(...which),
     },
     ledger: () => components().ledger,
+    leaderHasTime: () => components().leaderHasTime(),
     body: (hash, done) => components().replica.readBody(hash, (_error, body) => done(body ?? null)),
     document: (hash, done) => {
       if (env.documents === undefined) done(null);

@@ -6,6 +6,8 @@
  *   record   certificate   clock fails      stopOrder   notice   stopRelease clock is back
  *   time     09:59:58      10:00:00         10:00:00    10:00:00 10:00:00    10:05:00
  *                          └──────────── read for notice 43 ───────────┘
+ *
+ * The record of a failure may follow the notice. So at the end of the log, a notice's time is exact only while the leader has a time.
  */
 
 import type { Ledger } from '#audit/ledger.js';
@@ -27,15 +29,20 @@ const JUDGING = {
 
 type Notice = Pick<NoticeRecord, 'leaf' | 'time'>;
 
+export interface NoticeTimesDeps {
+  readonly faults: ContainedFaults;
+  readonly ledger: () => LeafRanges;
+  /** Whether the leader stamps its entries now; null if this node does not know. */
+  readonly leaderHasTime: () => boolean | null;
+}
+
 export class NoticeTimes {
-  readonly #ledger: () => LeafRanges;
-  readonly #faults: ContainedFaults;
+  readonly #deps: NoticeTimesDeps;
   /** The last answer that no later record can change. A notice to all subscribers asks once for each session. */
   #settled: { readonly time: bigint; readonly answer: RecordedTime } | null = null;
 
-  constructor(ledger: () => LeafRanges, faults: ContainedFaults) {
-    this.#ledger = ledger;
-    this.#faults = faults;
+  constructor(deps: NoticeTimesDeps) {
+    this.#deps = deps;
   }
 
   judge(notice: Notice, done: (answer: RecordedTime) => void): void {
@@ -47,21 +54,22 @@ export class NoticeTimes {
 
   #search(notice: Notice, reach: number, done: (answer: RecordedTime) => void): void {
     const { leaf, time } = notice;
+    const { faults, leaderHasTime } = this.#deps;
     const settle = (answer: RecordedTime): void => {
       this.#settled = { time, answer };
       done(answer);
     };
-    const ledger = this.#ledger();
+    const ledger = this.#deps.ledger();
     const start = Math.max(0, leaf - reach);
     const end = Math.min(ledger.size, leaf + 1 + reach);
     const isAtEndOfLog = end === ledger.size;
     ledger.leaves(start, end - start, (_error, leaves) => {
-      const found = leaves && this.#faults.attempt(JUDGING, () => findSameTimeRecords(leaves, leaf - start));
+      const found = leaves && faults.attempt(JUDGING, () => findSameTimeRecords(leaves, leaf - start));
       const isBeginningSeen = start === 0 || found?.isBeginningSeen === true;
       if (found === undefined || found === null) done('mayBeLater');
       else if (found.showsOutage) settle('notBefore');
       else if (isBeginningSeen && found.isEndSeen) settle('exact');
-      else if (isBeginningSeen && isAtEndOfLog) done('exact');
+      else if (isBeginningSeen && isAtEndOfLog) done(leaderHasTime() === true ? 'exact' : 'mayBeLater');
       else if (reach >= MAX_REACH) settle('mayBeLater');
       else this.#search(notice, 4 * reach, done);
     });

@@ -30,6 +30,7 @@ function noticesOf(
     ledger: () => leafRangesOf(cluster.leaves),
     body: (_hash, done) => done(null),
     document: (hash, done) => done(documents.get(hexOf(hash)) ?? null),
+    leaderHasTime: () => true,
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),
     leapTable: () => builtinLeapTable,
     contact: undefined,

@@ -2,6 +2,7 @@
  * Checks that a recovery never lifts a restriction on a TSA. The checker remembers everything that happened in a simulated cluster,
  * including the records that were lost. Its inputs are the orders that people sign and the messages that nodes send to TSAs.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
@@ -11,10 +12,20 @@ import type {
   SessionResponse,
   StopOrderMessage,
 } from '#platform/wire/messages.js';
+import type { RenderedNotice } from '#reporting/notices/index.js';
 import { demand } from '../violation.js';
 
 /** Stops are told apart by their reasons, because a lost one may have had the number of a later one. */
 const numberOf = (reason: string): number => Number(/^stop (\d+)$/.exec(reason)?.[1] ?? 0);
+
+/** Without a wire in between, a message still has all fields of the rendered notice. */
+type SentNotice = NoticeMessage & Partial<Pick<RenderedNotice, 'recordedTime'>>;
+
+/** A node that has read more records may judge a notice's time otherwise, and only that may change the text. */
+const isSameNotice = (one: SentNotice, other: SentNotice): boolean =>
+  one.subject === other.subject &&
+  isDeepStrictEqual(one.values, other.values) &&
+  (one.text === other.text || one.recordedTime !== other.recordedTime);
 
 /** What one TSA has been told, across all histories. */
 export class TsaRules {
@@ -28,7 +39,7 @@ export class TsaRules {
   #stopsOrdered = 0;
   #stopsReleased = 0;
   readonly #certificates = new Map<number, string>();
-  readonly #notices = new Map<number, string>();
+  readonly #notices = new Map<number, SentNotice[]>();
   #lastNotice = -1;
   /** Notices of lost records that were passed on to its program since the last recovery. */
   #toldOfLoss = 0;
@@ -112,16 +123,16 @@ export class TsaRules {
     this.#certificates.set(sequence, certificate);
   }
 
-  /** NumberNamesOneNotice. A notice that is sent again may gain or lose the line about its time, because the node has read more records. */
-  #noticed({ notice, topic, text: sent }: NoticeMessage): void {
-    const text = sent.replace(/^(A clock of ours had no time|The true time may be later).*\n/m, '');
-    const known = this.#notices.get(notice) ?? text;
+  /** NumberNamesOneNotice. */
+  #noticed(sent: SentNotice): void {
+    const { notice, topic } = sent;
+    const known = this.#notices.getOrInsert(notice, []);
     demand(
-      !this.#numbersJump || known === text,
+      !this.#numbersJump || known.every((earlier) => isSameNotice(earlier, sent)),
       'NumberNamesOneNotice',
       () => `${this.name} has two notices ${notice}`,
     );
-    this.#notices.set(notice, text);
+    known.push(sent);
     if (notice <= this.#lastNotice) return;
     this.#lastNotice = notice;
     if (topic === 'recordsLost') this.#toldOfLoss += 1;

@@ -54,6 +54,7 @@ export function wordNotices(cluster: Cluster, from: number): readonly string[] {
     ledger: () => leafRangesOf(cluster.leaves),
     body: (hash, done) => done(bodies.get(hexOf(hash)) ?? null),
     document: (_hash, done) => done(null),
+    leaderHasTime: () => true,
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),
     leapTable: () => builtinLeapTable,
     contact: undefined,

@@ -1,7 +1,8 @@
-/** Tests which commands nodes propose while cluster time is frozen because the leader's clock serves no time. */
+/** Tests what nodes propose and tell while cluster time is frozen because the leader's clock serves no time. */
 
 import test from 'ava';
 import { sha256 } from '#base/crypto.js';
+import { TICK } from '#node/core/environment.js';
 import type { CommandResult } from '#node/core/proposing/proposals.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
@@ -77,6 +78,26 @@ test('a change of units waits for the end of an election', (t) => {
   cluster.kill(leader);
   while (follower.core?.raft.status().leader === leader.id) cluster.scheduler.step(Infinity);
   t.is(submit(follower, sign(unitChange)), 'accepted');
+});
+
+test('no node calls a frozen time of a notice exact before the failure of the clock is recorded', (t) => {
+  const { cluster, submit, sign, roles } = running();
+  const { leader, follower } = roles();
+  const timesOfNotice = (order: Order): readonly unknown[] => {
+    submit(follower, sign(order));
+    const leaf = follower.core?.stateMachine.mailbox('subscriber').devices.at(-1)?.leaf ?? 0;
+    const times: unknown[] = [];
+    for (const { core } of [leader, follower])
+      core?.noticeRenderer.write(leaf, null, (notice) => times.push(notice?.recordedTime));
+    cluster.until(() => times.length === 2, S, 'the notices');
+    return times;
+  };
+  cluster.run(S);
+  t.deepEqual(timesOfNotice({ command: 'stopClient', device, reason: 'first' }), ['exact', 'exact']);
+  leader.isClockOut = true;
+  cluster.run(3n * TICK);
+  const times = timesOfNotice({ command: 'stopClient', device, reason: 'second' });
+  t.deepEqual(times, ['mayBeLater', 'mayBeLater']);
 });
 
 function withWaitingChange() {

@@ -43,10 +43,12 @@ interface Reading {
   readonly language?: Language;
   readonly template?: string;
   readonly ledger?: () => LeafRanges;
+  readonly leaderHasTime?: () => boolean | null;
 }
 
 /** @returns a function that renders all notices of stops and releases, always with the same renderer */
-function readerOf({ cluster }: AuditedDevice, { language = 'en', template, ledger }: Reading = {}) {
+function readerOf({ cluster }: AuditedDevice, reading: Reading = {}) {
+  const { language = 'en', template, ledger, leaderHasTime = () => true } = reading;
   const renderer = new NoticeRenderer({
     cluster: 'taa.example',
     faults: faultsInto([]),
@@ -57,6 +59,7 @@ function readerOf({ cluster }: AuditedDevice, { language = 'en', template, ledge
     ledger: ledger ?? (() => leafRangesOf(cluster.leaves)),
     body: (hash, done) => done({ hash, salt: new Uint8Array(16), bytes: bytesOf(template ?? '') }),
     document: (_hash, done) => done(null),
+    leaderHasTime,
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),
     leapTable: () => builtinLeapTable,
     contact: undefined,
@@ -123,6 +126,18 @@ test('a failure of the clocks that is recorded after the notice, with its time, 
   t.deepEqual(timesOf(read()), ['exact', 'exact']);
   failClocks(world);
   t.deepEqual(timesOf(read()), ['notBefore', 'notBefore']);
+});
+
+test('at the end of the log, a notice’s time is exact only while the leader is known to have a time', (t) => {
+  const world = running();
+  stopAndRelease(world);
+  world.wait(S);
+  stopAndRelease(world);
+  let hasTime: boolean | null;
+  const read = readerOf(world, { leaderHasTime: () => hasTime });
+  for (hasTime of [false, null]) t.deepEqual(timesOf(read()), ['exact', 'exact', 'mayBeLater', 'mayBeLater']);
+  hasTime = true;
+  t.deepEqual(timesOf(read((position) => position >= 2)), ['exact', 'exact']);
 });
 
 test('a node that cannot read the records around a notice sends it at once, with "may be later"', (t) => {
