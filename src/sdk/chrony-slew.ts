@@ -79,7 +79,7 @@ function remedyForUnread(file: string, error: unknown): string {
   if (error instanceof MalformedLineError)
     return 'write that line with plain spaces and without a comment after it, and restart chronyd';
   if (error instanceof UnclearIncludeError)
-    return 'write that include or confdir with an absolute path, and with no wildcard but *, ? or a set such as [0-9] in the file name';
+    return 'write that include or confdir with an absolute path, without a comment after it, and with no wildcard but *, ? or a set such as [0-9] in the file name';
   return `let the account of this program read ${file} and all that it includes`;
 }
 

@@ -196,8 +196,15 @@ test.serial('a fast slew in a file whose include cannot be read is no verdict', 
 test.serial('the remedy for an include that only chronyd can follow is to rewrite the line', async (t) => {
   const file = writeDefaultChronyFile(t);
   const folder = join(dirname(file), 'conf.d');
-  for (const line of ['confdir conf.d', `include ${folder}/[[:digit:]]*.conf`]) {
-    writeFileSync(file, `maxslewrate 500\n${line}\n`);
+  const lines = [
+    'confdir conf.d',
+    'confdir @ # reads @/*.conf',
+    'include @/[[:digit:]]*.conf',
+    'include @/[a-Z]*.conf',
+    'include @/[ab]/10.conf',
+  ];
+  for (const line of lines) {
+    writeFileSync(file, `maxslewrate 500\n${line.replaceAll('@', folder)}\n`);
     const [verdict] = await judgeSlew({ file });
     t.is(verdict?.kind, 'unreadable', line);
     t.regex(verdict?.slew?.remedy ?? '', /^write that include or confdir with/, line);
@@ -216,7 +223,12 @@ chronyTest(
       'include @/conf.d/[0-9]*.conf': 2,
       'include @/conf.d/[1a-c]?.conf': 1,
       'include @/conf.d/[3-9]*.conf': 500,
+      'include @/conf.d/[0-9][0-9].conf': 2,
       'confdir @/conf.d # our settings': 3,
+      'confdir @/conf.d ; ours': 3,
+      'confdir @/conf.d ! ours': 3,
+      'confdir @/conf.d % ours': 3,
+      'confdir @/conf.d # see @/more/y.conf': 3,
       'confdir @/conf.d #was @/more': 4,
     };
     for (const [line, maxSlewPpm] of Object.entries(rates)) {
@@ -224,6 +236,21 @@ chronyTest(
       const printed = execFileSync(chronydPath ?? '', ['-p', '-f', file], { encoding: 'utf8' });
       t.is(printed.match(/^maxslewrate .*/gm)?.at(-1), `maxslewrate ${maxSlewPpm}`, line);
       t.like(await judgeSlew({ file }), [{ kind: 'covered', adjustments: { maxSlewPpm } }], line);
+    }
+  },
+);
+
+chronyTest(
+  'a confdir that chronyd misses because of a full-width space does not cover the slew',
+  async (t) => {
+    const file = writeDefaultChronyFile(t);
+    const folder = join(dirname(file), 'conf.d');
+    writeFileSync(join(folder, 'taa.conf'), 'maxslewrate 500\n');
+    const kinds = { '\u3000': 'tooFast', '\u00a0': 'tooFast', '\u3000# ours': 'unreadable' };
+    for (const [end, kind] of Object.entries(kinds)) {
+      writeFileSync(file, `confdir ${folder}${end}\n`);
+      t.notRegex(execFileSync(chronydPath ?? '', ['-p', '-f', file], { encoding: 'utf8' }), /maxslewrate/);
+      t.like(await judgeSlew({ file }), [{ kind }], JSON.stringify(end));
     }
   },
 );

@@ -16,6 +16,7 @@ const MAX_DEPTH = 10;
 const MAX_FILES = 256;
 /** A set such as [0-9], which means the same in a glob pattern and in a regular expression. */
 const PLAIN_SET = /\[[\w-]+\]/g;
+const WILDCARD = /[*?[\\]/;
 
 /** Where Debian and Ubuntu keep the configuration, and where RHEL and SUSE do. */
 export const CHRONY_FILES = ['/etc/chrony/chrony.conf', '/etc/chrony.conf'] as const;
@@ -111,8 +112,8 @@ async function listIncludedFiles(
 ): Promise<readonly string[]> {
   if (line.kind === 'confdir') return listConfFiles(line.folders, access, missingConfdir);
   const { pattern } = line;
-  const name = basename(pattern);
-  return /[*?[\\]/.test(name) ? listMatchingFiles(dirname(pattern), name, access, 'refuse') : [pattern];
+  if (!WILDCARD.test(pattern)) return [pattern];
+  return listMatchingFiles(dirname(pattern), basename(pattern), access, 'refuse');
 }
 
 /** Lists the `*.conf` files by name. If several folders have a file of the same name, only the first counts. */
@@ -128,26 +129,37 @@ async function listConfFiles(
   return [...found.keys()].sort().flatMap((name) => found.get(name) ?? []);
 }
 
+/** Null for an escape, and for a set that is not plain or has a reversed range, such as [9-0]. */
+function expressionOfGlob(pattern: string): RegExp | null {
+  if (/[[\\]/.test(pattern.replaceAll(PLAIN_SET, ''))) return null;
+  const literal = pattern.replace(/[.+^${}()|]/g, '\\$&');
+  const hidden = pattern.startsWith('.') ? '' : '(?!\\.)';
+  try {
+    return new RegExp(`^${hidden}${literal.replaceAll('*', '.*').replaceAll('?', '.')}$`, 's');
+  } catch {
+    return null;
+  }
+}
+
 async function listMatchingFiles(
   folder: string,
   pattern: string,
   access: ChronyFileAccess,
   missing: MissingFolder,
 ): Promise<readonly string[]> {
+  const expression = expressionOfGlob(pattern);
   // Wildcards in folder names and escapes are not supported, because nobody uses them. Relative paths are refused, because they depend on
   // where chronyd was started.
-  if (!isAbsolute(folder) || /[*?[\\]/.test(folder) || /[[\\]/.test(pattern.replaceAll(PLAIN_SET, '')))
+  if (!isAbsolute(folder) || WILDCARD.test(folder) || expression === null)
     throw new UnclearIncludeError(`which files are meant by ${join(folder, pattern)} cannot be told`);
-  const literal = pattern.replace(/[.+^${}()|]/g, '\\$&');
-  const hidden = pattern.startsWith('.') ? '' : '(?!\\.)';
-  const expression = new RegExp(`^${hidden}${literal.replaceAll('*', '.*').replaceAll('?', '.')}$`, 's');
   try {
     return (await access.list(folder))
       .filter((name) => expression.test(name))
       .sort()
       .map((name) => join(folder, name));
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== 'ENOENT' && code !== 'ENOTDIR') throw error;
     if (missing === 'ignore') return [];
     throw new Error(
       `${folder} is included, but does not exist here (in a container, mount it; otherwise create it, or remove the line)`,

@@ -34,7 +34,8 @@ function withoutComment(folders: readonly string[]): readonly string[] {
 }
 
 function parseLine(line: string): readonly ChronyLine[] {
-  const [directive = '', ...values] = line.trim().split(/\s+/);
+  // Only ASCII's spaces separate words. For example, a full-width space after a folder is part of that folder's name.
+  const [directive = '', ...values] = line.match(/[^\t-\r ]+/g) ?? [];
   const [value = ''] = values;
   switch (directive.toLowerCase()) {
     case 'maxslewrate': {
