@@ -6,8 +6,9 @@ import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { generateKey } from '#platform/pki/signer.js';
 import { nodeVerifier } from '#verifier/index.js';
+import { momentReasons } from '#evidence/answer/moment-reasons.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
-import { choicesOfEvidence, judge } from '../../../support/comparison/answers.js';
+import { choicesOfEvidence, fetchOwnFiles, judge } from '../../../support/comparison/answers.js';
 import { generateHistory } from '../../../support/comparison/histories.js';
 import { loadProgram } from '../../../support/comparison/program.js';
 import type { AuditedDevice } from '../../../support/evidence/audited-device.js';
@@ -44,6 +45,17 @@ test('the log decides every No, and no files give a good token a No', async (t) 
       t.false(own.covered && judgement.answer === 'no', `${choice}, ${story}`);
     }
   }
+});
+
+test('after a recovery, the advice about a stop that may have ended is to check against the log (seed 1301)', async (t) => {
+  const program = await loadProgram(findPackageRoot());
+  const question = await generateHistory(1301, [program]);
+  const { judgement } = judge(program, question, (await fetchOwnFiles(program, question)).slice(0, 1));
+  const reasons = judgement?.ok === true ? momentReasons(judgement) : [];
+  t.deepEqual(
+    reasons.map(({ code }) => code),
+    ['PROHIBITION_MAY_HAVE_ENDED', 'MAY_BE_FORBIDDEN', 'CHECK_AGAINST_LOG'],
+  );
 });
 
 const SPARE_UNIT = unitCertificate(generateKey('ecdsa-p256'));
