@@ -3,8 +3,8 @@
  * make little garbage. So a node usually keeps its heaps small, and lets them grow only under a heavy load.
  *
  * Network messages live in off-heap buffers. The next collection of the young generation frees them, but V8 counts them against the old
- * generation, which is small here: by default every 32 MiB of messages caused a full collection. So under a heavy load the old generation is
- * allowed to grow to four times its live size.
+ * generation, so a small heap needs many full collections. Under a heavy load the old generation is therefore allowed to grow to four times
+ * its live size.
  *
  * The young generation is collected, and pages are swept, on the heap's own thread. The young generation then shrinks soon after the start,
  * and an idle node uses less processor time. Marking stays concurrent: without that, a node with 30 TSAs held 20 to 50 MiB more.

@@ -68,11 +68,15 @@ test('heaps may grow from the first second of a heavy load until it has ended, b
   t.deepEqual(flagsAfter(15, 150), LARGE_HEAP_FLAGS, '50 audits a second are a heavy load');
 });
 
-test('a load of messages causes few full garbage collections', (t) => {
+test('the flags for a heavy load spare a load of messages most full garbage collections', (t) => {
   const load = fileURLToPath(new URL('../../../../support/node/runtime/message-load.js', import.meta.url));
-  const printed = execFileSync(process.execPath, [load, ...SINGLE_THREAD_FLAGS, ...LARGE_HEAP_FLAGS], {
-    encoding: 'utf8',
-  });
-  const { full, young } = JSON.parse(printed) as { readonly full: number; readonly young: number };
-  t.true(4 * full < young, printed);
+  const fullCollectionsWith = (flags: readonly string[]): number => {
+    // Otherwise the count depends on how soon V8's other threads get a processor.
+    const printed = execFileSync(process.execPath, ['--single-threaded-gc', load, ...flags], {
+      encoding: 'utf8',
+    });
+    return (JSON.parse(printed) as { readonly full: number }).full;
+  };
+  const [usual, heavy] = [fullCollectionsWith(SMALL_HEAP_FLAGS), fullCollectionsWith(LARGE_HEAP_FLAGS)];
+  t.true(4 * heavy < usual, `${heavy} and ${usual} full collections`);
 });
