@@ -77,6 +77,7 @@ test('the flags for a heavy load spare a load of messages most full garbage coll
     });
     return (JSON.parse(printed) as { readonly full: number }).full;
   };
-  const [usual, heavy] = [fullCollectionsWith(SMALL_HEAP_FLAGS), fullCollectionsWith(LARGE_HEAP_FLAGS)];
+  const usual = fullCollectionsWith(SMALL_HEAP_FLAGS);
+  const heavy = fullCollectionsWith(LARGE_HEAP_FLAGS);
   t.true(4 * heavy < usual, `${heavy} and ${usual} full collections`);
 });
