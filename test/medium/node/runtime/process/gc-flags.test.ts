@@ -17,26 +17,25 @@ test('this version of Node knows every setting of the collector', (t) => {
 });
 
 test('with the usual flags the young generation does not grow, and with those for a heavy load it does again', (t) => {
+  // A small young generation shows in the number of its collections. Its reported size differs fivefold from run to run.
   const script = `
-    const { getHeapSpaceStatistics, setFlagsFromString } = require('node:v8');
-    const young = () => getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space').space_size;
-    const sizes = JSON.parse(process.argv[1]).map((flags) => {
+    const { GCProfiler, setFlagsFromString } = require('node:v8');
+    const counts = JSON.parse(process.argv[1]).map((flags) => {
       for (const flag of flags) setFlagsFromString(flag);
+      const profiler = new GCProfiler();
+      profiler.start();
       const surviving = [];
-      let most = 0;
-      for (let n = 0; n < 2e6; n++) {
-        surviving[n % 1e5] = { n };
-        if (n % 1e5 === 0) most = Math.max(most, young());
-      }
-      return most;
+      for (let n = 0; n < 2e6; n++) surviving[n % 1e5] = { n };
+      return profiler.stop().statistics.filter(({ gcType }) => gcType === 'Scavenge').length;
     });
-    console.log(JSON.stringify(sizes));`;
-  const phases = [SMALL_HEAP_FLAGS, LARGE_HEAP_FLAGS];
+    console.log(JSON.stringify(counts));`;
+  // The first phase gives the young generation time to grow, if the flags let it.
+  const phases = [SMALL_HEAP_FLAGS, SMALL_HEAP_FLAGS, LARGE_HEAP_FLAGS];
   const { stdout, stderr } = spawnSync(process.execPath, ['-e', script, JSON.stringify(phases)], {
     encoding: 'utf8',
   });
-  const [usual, heavy] = JSON.parse(stdout) as [number, number];
-  t.true(4 * usual <= heavy, stdout + stderr);
+  const [, usual, heavy] = JSON.parse(stdout) as [number, number, number];
+  t.true(3 * heavy < usual, stdout + stderr);
 });
 
 /** @returns a function that lets seconds pass in which the ledger grows at this rate, and tells which flags were set */
