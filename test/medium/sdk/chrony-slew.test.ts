@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { HOUR, durNs } from '#base/time/types.js';
+import { readClockAdjustments } from '#platform/files/chrony/configuration.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { judgeSlew } from '#sdk/chrony-slew.js';
 import type { ConnectOptions, TsaClient } from '#sdk/index.js';
@@ -225,6 +226,7 @@ chronyTest(
       'include @/conf.d/[3-9]*.conf': 500,
       'include @/conf.d/[0-9][0-9].conf': 2,
       'confdir @/conf.d # our settings': 3,
+      'confdir @/conf.d # 当社の\u3000設定': 3,
       'confdir @/conf.d ; ours': 3,
       'confdir @/conf.d ! ours': 3,
       'confdir @/conf.d % ours': 3,
@@ -246,14 +248,25 @@ chronyTest(
     const file = writeDefaultChronyFile(t);
     const folder = join(dirname(file), 'conf.d');
     writeFileSync(join(folder, 'taa.conf'), 'maxslewrate 500\n');
-    const kinds = { '\u3000': 'tooFast', '\u00a0': 'tooFast', '\u3000# ours': 'unreadable' };
-    for (const [end, kind] of Object.entries(kinds)) {
+    for (const end of ['\u3000', '\u00a0']) {
       writeFileSync(file, `confdir ${folder}${end}\n`);
       t.notRegex(execFileSync(chronydPath ?? '', ['-p', '-f', file], { encoding: 'utf8' }), /maxslewrate/);
-      t.like(await judgeSlew({ file }), [{ kind }], JSON.stringify(end));
+      t.like(await judgeSlew({ file }), [{ kind: 'unreadable' }], JSON.stringify(end));
+      // A node's check of its host uses this reader without the search for malformed lines.
+      t.like(await readClockAdjustments(file, undefined, 'ignore'), { maxSlewPpm: 83_333.333 });
     }
   },
 );
+
+test.serial('the remedy for a full-width space around a confdir is to write plain spaces', async (t) => {
+  const file = writeDefaultChronyFile(t);
+  const folder = join(dirname(file), 'conf.d');
+  for (const line of ['\u3000confdir @', 'confdir\u3000@', 'confdir @ \u3000', 'confdir @\u3000# ours']) {
+    writeFileSync(file, `maxslewrate 500\n${line.replace('@', folder)}\n`);
+    const [verdict] = await judgeSlew({ file });
+    t.regex(verdict?.slew?.remedy ?? '', /^write that line with plain spaces/, JSON.stringify(line));
+  }
+});
 
 test.serial('a confdir that does not exist is ignored, as chronyd ignores it', async (t) => {
   const file = writeDefaultChronyFile(t);

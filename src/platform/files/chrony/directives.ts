@@ -69,17 +69,20 @@ const VALUE_COUNTS: ReadonlyMap<string, number> = new Map([
   ['include', 1],
 ]);
 
+const NON_ASCII_SPACE = /(?!\p{ASCII})\s/u;
+
 /**
  * The first of these directives with which chronyd does not start, or whose rate is no decimal number. chronyd knows no comment after a
- * directive, and takes only ASCII's spaces for spaces.
+ * directive, and takes only ASCII's spaces for spaces. A `confdir` is malformed if it has another space outside its comment.
  */
 export function findMalformedLine(text: string): string | undefined {
   return text.split(/\r?\n/).find((line) => {
     const [word = '', ...values] = line.trim().split(/\s+/);
     const directive = word.toLowerCase();
+    if (directive === 'confdir') return NON_ASCII_SPACE.test(line.replace(/[\t ][#!;%].*/, ''));
     const count = VALUE_COUNTS.get(directive);
     if (count === undefined) return false;
-    if (values.length !== count || /(?!\p{ASCII})\s/u.test(line)) return true;
+    if (values.length !== count || NON_ASCII_SPACE.test(line)) return true;
     return directive === 'maxslewrate' && !/^(?!0x)\+?\.?\d/i.test(values[0] ?? '');
   });
 }
