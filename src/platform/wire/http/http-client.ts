@@ -18,8 +18,10 @@ import type { Duplex } from 'node:stream';
 import { dial } from '../sockets/dial.js';
 import {
   addressOf,
+  connectToProxy,
   hostOf,
   openTunnel,
+  proxyAuthorization,
   proxyFor,
   tlsForRequest,
   type EnvironmentVariables,
@@ -52,9 +54,27 @@ export interface HttpResponse {
 
 /** Rejects with a ProxyError, with a LookUpError, with the reason of the signal, or with the error of the socket. */
 export async function httpExchange(url: URL, request: HttpRequest): Promise<HttpResponse> {
-  const socket = await connectTo(url, request);
+  return exchangeOn(await connectTo(url, request), url, request);
+}
+
+/**
+ * Asks a proxy to forward a request in plain HTTP, because many proxies refuse a tunnel to port 80. The
+ * request line then has the whole URL (RFC 9112 §3.2.2). Rejects as `httpExchange` does.
+ */
+export async function forwardedExchange(proxy: URL, url: URL, request: HttpRequest): Promise<HttpResponse> {
+  const headers = { ...request.headers, ...proxyAuthorization(proxy) };
+  const path = url.origin + url.pathname + url.search;
+  return exchangeOn(await connectToProxy(proxy, request), url, { ...request, headers }, { path });
+}
+
+async function exchangeOn(
+  socket: Socket,
+  url: URL,
+  request: HttpRequest,
+  target: Pick<ClientRequestArgs, 'path'> = {},
+): Promise<HttpResponse> {
   try {
-    return await responseTo(send(url, request, { createConnection: () => socket }), request);
+    return await responseTo(send(url, request, { ...target, createConnection: () => socket }), request);
   } catch (error) {
     socket.destroy();
     request.signal.throwIfAborted();

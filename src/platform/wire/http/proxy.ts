@@ -1,6 +1,6 @@
 /**
- * Takes HTTPS requests through a company's proxy. The variables HTTPS_PROXY and NO_PROXY say whether a URL needs the proxy, and a
- * CONNECT request opens a tunnel through it (RFC 9110 §9.3.6).
+ * Takes requests through a company's proxy. The variables HTTPS_PROXY, HTTP_PROXY and NO_PROXY say whether a
+ * URL needs one. For HTTPS, a CONNECT request opens a tunnel through the proxy (RFC 9110 §9.3.6).
  */
 
 import { request as httpRequest } from 'node:http';
@@ -52,19 +52,30 @@ export const tlsForRequest = (socket: Socket, host: string, trust: ConnectionOpt
   connectTls({ ...trust, ...tlsNamesOf(host), socket: withLateHandshake(socket) });
 
 /**
- * The proxy to use, or null for a direct connection. Plain http is for laboratories and loopback only, and never uses a proxy.
+ * The proxy through which to open a tunnel, or null for a direct connection. Plain HTTP never takes a tunnel.
  * @throws ProxyError if HTTPS_PROXY is not the URL of an HTTP proxy
  */
-export function proxyFor(target: URL, variables: EnvironmentVariables): URL | null {
-  const given = variable(variables, 'HTTPS_PROXY');
-  if (given === '' || target.protocol !== 'https:') return null;
+export const proxyFor = (target: URL, variables: EnvironmentVariables): URL | null =>
+  target.protocol === 'https:' ? readProxy('HTTPS_PROXY', target, variables) : null;
+
+/**
+ * The proxy that forwards a request in plain HTTP, or null. Only addresses in certificates use one, because
+ * CAs publish over plain HTTP. A plain address in a configuration is on the local network.
+ * @throws ProxyError if HTTP_PROXY is not the URL of an HTTP proxy
+ */
+export const forwardingProxyFor = (target: URL, variables: EnvironmentVariables): URL | null =>
+  target.protocol === 'http:' ? readProxy('HTTP_PROXY', target, variables) : null;
+
+function readProxy(name: string, target: URL, variables: EnvironmentVariables): URL | null {
+  const given = variable(variables, name);
+  if (given === '') return null;
   const exceptions = variable(variables, 'NO_PROXY').toLowerCase();
   if (exceptions.split(/[\s,]+/).some((entry) => isExcepted(target, entry))) return null;
   const proxy = URL.parse(given.includes('://') ? given : `http://${given}`);
   if (proxy !== null && /^https?:$/.test(proxy.protocol) && !isCutInPassword(proxy)) return proxy;
   const remedy =
     'write it as http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, with %23, %2F and %3F for #, / and ? in the password, and start the program again';
-  throw new ProxyError('misconfigured', `HTTPS_PROXY is not the URL of an HTTP proxy; ${remedy}`, true);
+  throw new ProxyError('misconfigured', `${name} is not the URL of an HTTP proxy; ${remedy}`, true);
 }
 
 /** In `http://me:80#x@proxy`, the host ends at the `#`, so the user name and a part of the password would be dialled and printed. */
@@ -76,7 +87,7 @@ function isExcepted(target: URL, entry: string): boolean {
   if (entry === '*') return true;
   const host = hostOf(target);
   const [, name = entry, port] = /^(\[.*\]|[^:]*):(\d+)$/.exec(entry) ?? [];
-  if (port !== undefined && port !== (target.port || '443')) return false;
+  if (port !== undefined && Number(port) !== addressOf(target).port) return false;
   if (isIP(host) !== 0) return isInRange(host, name.replace(/[[\]]/g, ''));
   const domain = name.replace(/^\*?\./, '');
   return domain !== '' && (host === domain || host.endsWith(`.${domain}`));
@@ -91,24 +102,37 @@ function isInRange(address: string, range: string): boolean {
   return list.check(address, family);
 }
 
-/** A socket that leads to the target's host and port. TLS then runs from end to end inside it. Rejects with a ProxyError. */
-export async function openTunnel(
-  proxy: URL,
-  target: URL,
-  { ca, signal }: { readonly ca: string[] | undefined; readonly signal: AbortSignal },
-): Promise<Socket> {
+interface ProxyConnectionOptions {
+  readonly ca?: string[] | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** A socket to the proxy itself, for a request that takes it at once. Rejects with a ProxyError. */
+export async function connectToProxy(proxy: URL, { ca, signal }: ProxyConnectionOptions): Promise<Socket> {
   const { socket } = await dial(addressOf(proxy), signal).catch((error: unknown) => {
     throw unusable(proxy, error);
   });
+  return proxy.protocol === 'https:' ? tlsForRequest(socket, hostOf(proxy), { ca }) : socket;
+}
+
+/** The header that logs in at the proxy, if its URL has an account. */
+export function proxyAuthorization({ username, password }: URL): Readonly<Record<string, string>> {
+  if (username === '') return {};
+  const account = Buffer.from(`${unescape(username)}:${unescape(password)}`).toString('base64');
+  return { 'Proxy-Authorization': `Basic ${account}` };
+}
+
+/** A socket that leads to the target's host and port. TLS then runs from end to end inside it. Rejects with a ProxyError. */
+export async function openTunnel(proxy: URL, target: URL, options: ProxyConnectionOptions): Promise<Socket> {
+  const { signal } = options;
+  const socket = await connectToProxy(proxy, options);
   const authority = `${target.hostname}:${target.port || '443'}`;
-  const account = Buffer.from(`${unescape(proxy.username)}:${unescape(proxy.password)}`).toString('base64');
   return new Promise((resolve, reject) => {
     const request = httpRequest({
-      createConnection: () =>
-        proxy.protocol === 'https:' ? tlsForRequest(socket, hostOf(proxy), { ca }) : socket,
+      createConnection: () => socket,
       method: 'CONNECT',
       path: authority,
-      headers: { Host: authority, ...(proxy.username && { 'Proxy-Authorization': `Basic ${account}` }) },
+      headers: { Host: authority, ...proxyAuthorization(proxy) },
       signal,
     });
     request.on('connect', ({ statusCode = 0 }, tunnel) => {

@@ -1,13 +1,14 @@
 /**
  * Downloads a file from an untrusted URL, such as the URL of a CRL in a certificate. Such a URL must not make this host send requests to
  * itself or its private network (SSRF), so only public IP addresses are dialled, also after a redirection.
+ * The request follows HTTP_PROXY too. A proxy looks a name up itself, and its own rules then decide.
  */
 
 import { BlockList, isIP } from 'node:net';
 import { isLoopback } from '#base/loopback.js';
-import { httpExchange } from './http-client.js';
+import { forwardedExchange, httpExchange } from './http-client.js';
 import { errorText } from './network-errors.js';
-import { hostOf, type EnvironmentVariables } from './proxy.js';
+import { forwardingProxyFor, hostOf, type EnvironmentVariables } from './proxy.js';
 
 export interface PublicFileOptions {
   readonly maxBytes: number;
@@ -19,11 +20,19 @@ export interface PublicFileOptions {
   readonly userAgent: string;
   /** That of a copy, for a conditional request. */
   readonly etag?: string | undefined;
+  /** The copy's `Last-Modified`, for a server that gives no ETag. */
+  readonly lastModified?: string | undefined;
+  /** Ends the download before its own time limit does. */
+  readonly signal?: AbortSignal;
 }
 
 export type PublicFile =
-  /** `bytes` is null if the file still has the given ETag. */
-  { readonly bytes: Uint8Array | null; readonly etag?: string } | { readonly failure: string };
+  /** `bytes` is null if the file is still that of the given ETag or date. */
+  | { readonly bytes: Uint8Array | null; readonly etag?: string; readonly lastModified?: string }
+  | { readonly failure: string; readonly isTooLarge?: true };
+
+/** For the file at the address of a certificate's issuer. Real ones have a few kilobytes. */
+export const MAX_ISSUER_FILE_BYTES = 256_000;
 
 /** For the whole download. */
 const TIMEOUT_MS = 60_000;
@@ -38,10 +47,13 @@ for (const block of [
   ...['::/96', '64:ff9b:1::/48', '2001::/32', '2002::/16', 'fc00::/7', 'fe80::/9', 'ff00::/8'],
 ]) {
   const [network = '', prefix] = block.split('/');
-  special.addSubnet(network, Number(prefix), isIP(network) === 4 ? 'ipv4' : 'ipv6');
+  const isIpv4 = isIP(network) === 4;
+  special.addSubnet(network, Number(prefix), isIpv4 ? 'ipv4' : 'ipv6');
+  // A host without IPv4 reaches every IPv4 server under NAT64's prefix (RFC 6052), so only a part is refused.
+  if (isIpv4) special.addSubnet(`64:ff9b::${network}`, 96 + Number(prefix), 'ipv6');
 }
 
-/** @param address an IP address. An IPv4-mapped one counts as its IPv4 address */
+/** @param address an IP address. One that is IPv4-mapped, or of NAT64, counts as its IPv4 address */
 export const isPublicAddress = (address: string): boolean =>
   !special.check(address, isIP(address) === 4 ? 'ipv4' : 'ipv6');
 
@@ -52,9 +64,16 @@ export function parseWebAddress(text: string, base?: URL): URL | null {
   return isWeb && url.username === '' && url.password === '' ? url : null;
 }
 
+function conditionOf({ etag, lastModified }: PublicFileOptions): Readonly<Record<string, string>> | null {
+  if (etag !== undefined) return { 'If-None-Match': etag };
+  return lastModified === undefined ? null : { 'If-Modified-Since': lastModified };
+}
+
 /** Never rejects. */
 export async function getPublicFile(address: URL, options: PublicFileOptions): Promise<PublicFile> {
-  const { maxBytes, allowsPrivate, variables, userAgent, etag } = options;
+  const { maxBytes, allowsPrivate, variables, userAgent, signal } = options;
+  const condition = conditionOf(options);
+  const timeout = AbortSignal.timeout(TIMEOUT_MS);
   const notPublic = (host: string): Error =>
     new Error(`${host} is not a public address; if it is your own CA's, use ${options.privateSetting}`);
   const checkAddress = (ip: string): void => {
@@ -66,10 +85,10 @@ export async function getPublicFile(address: URL, options: PublicFileOptions): P
       'User-Agent': userAgent,
       'Accept-Encoding': 'identity',
       'Cache-Control': 'no-cache',
-      ...(etag !== undefined && { 'If-None-Match': etag }),
+      ...condition,
     },
     maxResponseBytes: maxBytes + 1,
-    signal: AbortSignal.timeout(TIMEOUT_MS),
+    signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
     variables,
     checkAddress,
   } as const;
@@ -80,14 +99,19 @@ export async function getPublicFile(address: URL, options: PublicFileOptions): P
       const host = hostOf(url);
       if (isIP(host) !== 0) checkAddress(host);
       else if (!allowsPrivate && isLoopback(host)) throw notPublic(host);
-      const { status, headers, body } = await httpExchange(url, request);
+      const proxy = forwardingProxyFor(url, variables);
+      const { status, headers, body } =
+        proxy === null ? await httpExchange(url, request) : await forwardedExchange(proxy, url, request);
       if (status === 200 && body.length > maxBytes)
-        return { failure: `the file is larger than ${maxBytes} bytes` };
-      if (status === 200) return { bytes: body, ...(headers.etag !== undefined && { etag: headers.etag }) };
-      if (status === 304 && etag !== undefined) return { bytes: null };
+        return { failure: `the file is larger than ${maxBytes} bytes`, isTooLarge: true };
+      const { etag, 'last-modified': lastModified } = headers;
+      if (status === 200)
+        return { bytes: body, ...(etag && { etag }), ...(lastModified && { lastModified }) };
+      if (status === 304 && condition !== null) return { bytes: null };
       const isRedirected = status >= 300 && status < 400 && headers.location !== undefined;
       const next = isRedirected ? parseWebAddress(headers.location ?? '', url) : null;
-      if (next === null) return { failure: `the server answers HTTP ${status}` };
+      const who = proxy === null ? 'the server' : `the server or the proxy ${proxy.host}`;
+      if (next === null) return { failure: `${who} answers HTTP ${status}` };
       url = next;
     }
     return { failure: `the server redirects more than ${MAX_REDIRECTIONS} times` };
