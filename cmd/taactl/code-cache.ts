@@ -55,7 +55,10 @@ export function dataCacheFolder(environment: NodeJS.ProcessEnv, user = process.g
   if (process.platform === 'win32') return folder ?? join(homedir(), '.cache', 'taactl');
   if (folder === null) return null;
   try {
-    const owner = ownerAround(folder);
+    // A folder that the user has named is made with all its levels, whereas a missing home is never made.
+    const owner = isAbsolute(environment['XDG_CACHE_HOME'] ?? '')
+      ? ownerOfNearest(dirname(folder))
+      : ownerAround(folder);
     return user === 0 && owner !== 0 ? null : folder;
   } catch {
     return null;
@@ -122,6 +125,11 @@ function readCachedCode(cache: string, sumOf: Sum): Buffer | undefined {
 function ownerAround(folder: string): number {
   const caches = dirname(folder);
   return (statSync(caches, { throwIfNoEntry: false }) ?? statSync(dirname(caches))).uid;
+}
+
+/** The owner of the path, or of the nearest folder above it that exists. */
+function ownerOfNearest(path: string): number {
+  return statSync(path, { throwIfNoEntry: false })?.uid ?? ownerOfNearest(dirname(path));
 }
 
 function write(cache: string, code: Buffer, sumOf: Sum): void {

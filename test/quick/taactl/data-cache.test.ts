@@ -17,3 +17,11 @@ test('fetched files may be kept in a volume of another user, but not by root, an
   t.is(dataCacheFolder({ XDG_CACHE_HOME: volume }, ROOT), null);
   t.is(dataCacheFolder({ HOME: join(volume, 'missing') }, OTHER_USER), null);
 });
+
+test('XDG_CACHE_HOME may name a folder of which several levels do not exist yet', (t) => {
+  const volume = directoryFor(t);
+  if (process.geteuid?.() === ROOT) chownSync(volume, OWNER, OWNER);
+  const environment = { XDG_CACHE_HOME: join(volume, 'var', 'new', 'caches') };
+  t.is(dataCacheFolder(environment, OWNER), join(environment.XDG_CACHE_HOME, 'taactl'));
+  t.is(dataCacheFolder(environment, ROOT), null);
+});
