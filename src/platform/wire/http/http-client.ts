@@ -27,6 +27,7 @@ import {
   type EnvironmentVariables,
 } from './proxy.js';
 import { contextTrusting } from '../sockets/tls-client.js';
+import { Turns } from './turns.js';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST';
@@ -105,14 +106,25 @@ class DiallingAgent extends Agent {
 /** Keeps the connections to one server open, for many requests that may each be repeated. */
 export class KeptConnections {
   readonly #agent: Agent;
+  /** A request in the agent's own queue would ignore its signal, and stay there if a connection is refused. */
+  readonly #turns: Turns;
 
   constructor({ protocol }: URL, maxConnections: number) {
-    const agent = new DiallingAgent({ keepAlive: true, maxSockets: maxConnections, timeout: MAX_IDLE_MS });
+    const agent = new DiallingAgent({ keepAlive: true, timeout: MAX_IDLE_MS });
     this.#agent = Object.assign(agent, { protocol });
+    this.#turns = new Turns(maxConnections);
   }
 
   /** Rejects as `httpExchange` does. */
-  async exchange(url: URL, request: HttpRequest & { readonly method: 'GET' }): Promise<HttpResponse> {
+  exchange(url: URL, request: HttpRequest & { readonly method: 'GET' }): Promise<HttpResponse> {
+    return this.#turns.run(() => this.#exchange(url, request), request.signal);
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  async #exchange(url: URL, request: HttpRequest): Promise<HttpResponse> {
     const sent = send(url, request, { agent: this.#agent, connect: () => connectTo(url, request) });
     let isAnswered = false as boolean;
     sent.once('response', () => (isAnswered = true));
@@ -122,13 +134,9 @@ export class KeptConnections {
       sent.destroy();
       request.signal.throwIfAborted();
       // The server may have closed the connection just before the request.
-      if (sent.reusedSocket && !isAnswered) return this.exchange(url, request);
+      if (sent.reusedSocket && !isAnswered) return this.#exchange(url, request);
       throw error;
     }
-  }
-
-  close(): void {
-    this.#agent.destroy();
   }
 }
 
