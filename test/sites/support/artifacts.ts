@@ -7,7 +7,12 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } 
 import { join } from 'node:path';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { OLDEST_NODE } from '#base/node-version/oldest.js';
-import { LAST_RELEASE, RELEASE_0_16, type Release } from '../../support/cluster/builds/released-program.js';
+import {
+  ALL_RELEASES,
+  LAST_RELEASE,
+  RELEASE_0_16,
+  type Release,
+} from '../../support/cluster/builds/released-program.js';
 import { bash, run } from './shell.js';
 
 export const CACHE = process.env['TAA_SITES_CACHE'] ?? '/var/cache/taa-sites';
@@ -44,7 +49,7 @@ async function packagedNode(major: number): Promise<string> {
 
 /** The major version of Node in the package of a release. */
 function nodeOf(release: Release): number {
-  if (release === LAST_RELEASE) return 26;
+  if (ALL_RELEASES.indexOf(release) > ALL_RELEASES.indexOf(RELEASE_0_16)) return 26;
   // Before 0.16.0, npm's RocksDB loads only under Node 20.
   return isPrebuilt && release !== RELEASE_0_16 ? 20 : 24;
 }

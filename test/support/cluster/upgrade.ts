@@ -13,6 +13,7 @@ import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { LabCluster } from '#lab/lab-cluster.js';
 import { OLDEST_SUPPORTED_RELEASE } from '#operations/operator/doctor/versions.js';
 import { connect, type TsaClient, type VerifiedCertificate } from '#sdk/index.js';
+import { RELEASE } from '#verifier/documents/output/report/release.js';
 import { taactl, type Ran } from '../taactl/run.js';
 import { Appender } from './appender.js';
 import { commandLine, connection } from './command-line.js';
@@ -224,7 +225,7 @@ async function upgradeNodeByNode(t: ExecutionContext, stage: Stage): Promise<voi
       if (!existsSync(copy)) cpSync(cluster.dataDirectory(name), copy, { recursive: true });
       await cluster.startNode(name, program);
       const { version } = await cluster.retry(() => cluster.statusOf(name));
-      t.is(version === OLDEST_SUPPORTED_RELEASE, program === undefined, `${name} runs ${version}`);
+      t.is(version, program === undefined ? OLDEST_SUPPORTED_RELEASE : RELEASE, name);
       await another(`after the ${step} of ${name}`);
       // Here both releases run side by side, except after the last node.
       for (const ask of [oldAdmin, admin])

@@ -3,7 +3,6 @@
 import { DAY, taiNs, type TaiNs } from '#base/time/types.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
-import type { JudgedMoment } from '#evidence/moment/index.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { directorySource } from '#operations/auditor/evidence/source.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -131,19 +130,7 @@ function withoutExplanation(judgement: AnswerResult['judgement']): AnswerResult[
   if (judgement?.ok !== true) return judgement;
   const verdict = { ...judgement };
   delete verdict.explanation;
-  return withDoubtsInForce(verdict);
-}
-
-/** Release 0.17.0 calls the field `inForce` of the doubts `standing`. No user sees that name. */
-function withDoubtsInForce<Judged extends JudgedMoment>(judged: Judged): Judged {
-  const doubts = Object.entries(judged.doubts).map(([key, value]) => [
-    key === 'standing' ? 'inForce' : key,
-    value,
-  ]);
-  const group = judged.group.map((member) =>
-    member.judged == null ? member : { ...member, judged: withDoubtsInForce(member.judged) },
-  );
-  return { ...judged, doubts: Object.fromEntries(doubts), group };
+  return verdict;
 }
 
 function readToken({ token }: Question): TimeStampToken {
@@ -190,8 +177,6 @@ function withErrorsOf({ errors }: Program, log: EvidenceLog): EvidenceLog {
   };
   return {
     ...log,
-    // The release takes a log that can search for one with an index.
-    ...(errors.RpcError !== RpcError && { findPage: undefined as never, firstAt: undefined as never }),
     body: (...request) => log.body(...request).catch(translate),
     checkpoint: (...request) => log.checkpoint(...request).catch(translate),
   };

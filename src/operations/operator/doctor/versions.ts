@@ -6,7 +6,7 @@ import { found, inAreas, restatingTitle, type DoctorFinding } from './finding.js
 import type { Status } from '../../cluster-client/messages.js';
 
 /** The release before this one. The test of the upgrade from the last release fails if this number falls behind. */
-export const OLDEST_SUPPORTED_RELEASE = '0.17.0';
+export const OLDEST_SUPPORTED_RELEASE = '0.18.0';
 
 /** Such a node lacks checks that this program expects, so its silence about an area proves nothing. */
 export function tooOldFindings({ node, version }: Status): readonly DoctorFinding[] {

@@ -42,7 +42,8 @@ export const RELEASE_0_13 = '3bc185b7b';
 export const RELEASE_0_14 = '15b83e358';
 export const RELEASE_0_15 = '7401b28cf';
 export const RELEASE_0_16 = '260876f72';
-export const LAST_RELEASE = '49ea5bf64';
+export const RELEASE_0_17 = '49ea5bf64';
+export const LAST_RELEASE = '68ad96e2a';
 export const ALL_RELEASES = [
   ...Object.values(RELEASES),
   RELEASE_0_8,
@@ -54,6 +55,7 @@ export const ALL_RELEASES = [
   RELEASE_0_14,
   RELEASE_0_15,
   RELEASE_0_16,
+  RELEASE_0_17,
   LAST_RELEASE,
 ] as const;
 export type ReleasedVersion = keyof typeof RELEASES;
