@@ -267,8 +267,8 @@ export class Agent {
   }
 
   #sendUnits(): void {
-    const units = this.client.deviceState()?.registered;
-    if (units !== undefined) this.#gate?.send({ units });
+    const device = this.client.deviceState();
+    if (device !== null) this.#gate?.send({ units: device.registered, stolen: device.stolen ?? [] });
   }
 
   #listen(): void {

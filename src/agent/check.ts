@@ -171,7 +171,8 @@ async function checkRunningAgent(config: AgentConfig): Promise<readonly AgentFin
         finding('note', code, `only a running agent knows whether ${question}; check again while it runs`),
       ];
     const findings = [...ofAgent];
-    if (isAnnouncing && !findings.some(({ code }) => code === 'UNIT_AWAITS_APPROVAL'))
+    const isLoaded = findings.some(({ code }) => code === 'UNIT_AWAITS_APPROVAL' || code === 'UNIT_STOLEN');
+    if (isAnnouncing && !isLoaded)
       findings.push(
         finding(
           'note',

@@ -45,7 +45,7 @@ await runThread(async ({ config, shared, keyPair, log, onGateUpdate, onBatch, on
     receive: (message) => {
       if ('accepted' in message) recorder.stored(message);
       else if ('probing' in message) prober.start(message.probing);
-      else prober.setUnits(message.units);
+      else prober.setUnits(message.units, message.stolen);
     },
     stop: async () => {
       // Every address refuses new clients at once, so that a load balancer tries another host.

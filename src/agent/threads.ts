@@ -11,7 +11,10 @@ import { SharedState } from './shared-state.js';
 import type { GateUpdate } from './tokens/ports.js';
 
 /** `probing` is the state that the last run left, and starts the probes. */
-type ToGate = { readonly units: Units } | { readonly probing: ProbingState } | AcceptedTokens;
+type ToGate =
+  | { readonly units: Units; readonly stolen: Units }
+  | { readonly probing: ProbingState }
+  | AcceptedTokens;
 
 /** `changed`: look at the shared state now, and not at the next tick. `stop`: finish closing; the thread is ended afterwards. */
 export type ToThread = 'changed' | 'stop' | { readonly keyPair: KeyPairOptions } | ToGate;

@@ -22,6 +22,7 @@ import type { ClockReading } from '#base/time/types.js';
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { SubscriberDeliveries } from '#reporting/history/deliveries.js';
 import type { TestMailResponse__Output } from '#platform/wire/gen/taa/v1/TestMailResponse.js';
+import type { RevokedUnit } from '#platform/wire/gen/taa/v1/RevokedUnit.js';
 import type { GetRecoveryStateResponse } from '#platform/wire/gen/taa/v1/GetRecoveryStateResponse.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEntry.js';
@@ -229,6 +230,9 @@ export interface AdminBackend {
   }>;
   checkOrder: StateMachine['checkOrder'];
   clients(device: string | null): readonly ClientView[];
+  isKeyRetired: StateMachine['isKeyRetired'];
+  /** What this node has found in the CRLs of time-stamping units, as long as its finding or the note of its dismissal stands. */
+  revokedUnits(): readonly RevokedUnit[];
   policy(): ClusterPolicy;
   people(): People;
   tlsKeys: StateMachine['tlsKeys'];

@@ -31,6 +31,8 @@ export interface TokenFacts {
   readonly tsa: TsaCondition | null;
   /** The SHA-256 of each certificate that the TSA wants to have registered, in hexadecimal. */
   readonly awaitedUnits: readonly string[];
+  /** Likewise of each certificate in `announced/` whose key was reported as stolen. */
+  readonly stolenUnits?: readonly string[];
   readonly unrecordedFaults: number;
   readonly now: PosixSeconds;
 }
@@ -60,10 +62,18 @@ const signerFindings: Partial<Record<SignerVerdict, AgentFinding>> = {
 };
 
 export function tokenFindings(facts: TokenFacts): readonly AgentFinding[] {
-  const { device, tsa, awaitedUnits, unrecordedFaults } = facts;
+  const { device, tsa, awaitedUnits, stolenUnits = [], unrecordedFaults } = facts;
   const findings = [...unitFindings(facts), ...(tsa === null ? [] : tsaFindings(tsa)), ...endFindings(facts)];
   if (awaitedUnits.length > 0)
     findings.push(finding('note', 'UNIT_AWAITS_APPROVAL', awaitedText(awaitedUnits, device)));
+  if (stolenUnits.length > 0)
+    findings.push(
+      finding(
+        'note',
+        'UNIT_STOLEN',
+        `never sign with ${stolenUnits.join(', ')}, whose key was reported as stolen; delete its file from announced/ in the agent's directory, make a unit with a new key, ${ANNOUNCE}`,
+      ),
+    );
   if (unrecordedFaults > 0)
     findings.push(
       finding(

@@ -90,8 +90,8 @@ export class TokenCheck {
     return this.#wrongSigners >= WRONG_SIGNERS_IN_A_ROW && !this.#hasClientPassed;
   }
 
-  setUnits(registered: Units): void {
-    if (!this.signers.setUnits(registered)) return;
+  setUnits(registered: Units, stolen?: Units): void {
+    if (!this.signers.setUnits(registered, stolen)) return;
     // The unit in use may have been approved or removed, so the probes begin anew.
     this.#countWrongSigners(0);
     this.probing.suspect();

@@ -183,13 +183,14 @@ export class TokenMonitor {
     const registered = device?.registered ?? [];
     const { sightings, lastRound } = this.#tsa;
     const seen = sightings.flatMap(({ certificate }) => (certificate === null ? [] : [certificate]));
-    const awaited = [...seen, ...store.announcedUnits(registered)].filter(
-      (der) => !includesUnit(registered, der),
-    );
+    const filed = store.announcedUnits(registered);
+    const announced = [...seen, ...filed].filter((der) => !includesUnit(registered, der));
+    const isStolen = (der: Uint8Array): boolean => includesUnit(device?.stolen ?? [], der);
+    const awaited = announced.filter((der) => !isStolen(der));
     // Until a probe has seen the TSA, the report of the last run stands.
     const isSignerUnknown = hasProbes && lastRound === null && sightings.length === 0;
     if (!isSignerUnknown || device?.signerProblem === '')
-      client.announceUnits(awaited, signerProblemOf(sightings));
+      client.announceUnits(announced, signerProblemOf(sightings));
     if (device !== null) this.#report(device);
     this.#doubted = this.#doubted.filter(({ until }) => until >= (this.#now ?? 0n));
     const aboutTokens = tokenFindings({
@@ -197,6 +198,7 @@ export class TokenMonitor {
       isPlainClock: this.#settings.isPlainClock === true,
       tsa: hasProbes ? this.#tsa : null,
       awaitedUnits: [...new Set(awaited.map(fingerprintOf))],
+      stolenUnits: filed.filter(isStolen).map(fingerprintOf),
       unrecordedFaults: this.#reports.faults.length + (this.#reports.wrongTokens === undefined ? 0 : 1),
       now: Math.floor(this.#ports.wallMs() / 1000),
     });

@@ -69,8 +69,8 @@ export class Prober {
     this.poll();
   }
 
-  setUnits(registered: Units): void {
-    this.check.setUnits(registered);
+  setUnits(registered: Units, stolen?: Units): void {
+    this.check.setUnits(registered, stolen);
   }
 
   /** Sends a probe if one is due, and goes on doing so until `stop`. A TSA that must not issue is not asked. */

@@ -120,6 +120,19 @@ export const repeated = <Item>({ toProto, fromProto }: Codec<Item>): Codec<reado
   fromProto: (name, sent) => (sent as readonly unknown[]).map((item) => fromProto(name, item)),
 });
 
+/** An optional list. It is absent from our message while it is empty. */
+export function laterRepeated<Item>(item: Codec<Item>): Codec<readonly Item[] | undefined> {
+  const { toProto, fromProto } = repeated(item);
+  return {
+    isLater: true,
+    toProto: (ours) => toProto(ours ?? []),
+    fromProto: (name, sent) => {
+      const items = fromProto(name, sent);
+      return items.length === 0 ? undefined : items;
+    },
+  };
+}
+
 /** An optional message. */
 export const later = <Message>({ toProto, fromProto }: Codec<Message>): Codec<Message | undefined> => ({
   isLater: true,

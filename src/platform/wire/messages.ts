@@ -114,6 +114,8 @@ export interface DeviceStateMessage {
   /** Without the authorities of a chain, and without keys that were reported as stolen. */
   readonly registered: readonly Uint8Array[];
   readonly announced: readonly Uint8Array[];
+  /** Those of `announced` whose keys were reported as stolen. Absent if there are none. */
+  readonly stolen?: readonly Uint8Array[] | undefined;
   /** Empty if the device's last report named none. */
   readonly signerProblem: string;
   /** The date of the last fault that the device reported; 0 if there is none. */

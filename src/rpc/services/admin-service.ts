@@ -16,6 +16,7 @@ import type { WaitingOrder } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import type { ClientView, NodeBackend, SubscriberView } from '../backend.js';
 import { contactFault } from '#state-machine/subscribers/details.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { withoutStolenAnnouncements } from './announced-units.js';
 import { encodeClientList } from './client-list.js';
 import { entryPage } from './entry-page.js';
 import type { SeenCertificates } from '../seen-certificates.js';
@@ -37,7 +38,7 @@ const commandLimits = {
 const MAX_PIECE = 1 << 20;
 
 export function adminHandlers(
-  backend: Pick<NodeBackend, 'admin' | 'register' | 'subscriberIndex' | 'read'>,
+  backend: Pick<NodeBackend, 'admin' | 'log' | 'register' | 'subscriberIndex' | 'read'>,
   auth: AuthInterceptor,
   certificates: SeenCertificates,
 ) {
@@ -73,16 +74,18 @@ export function adminHandlers(
       return { refusal: refusal?.reason ?? '', detail: refusal?.detail ?? '', needsApproval };
     },
 
-    ListClients: (request) => {
+    ListClients: async (request) => {
       const device = textOf('device', request.device, 128);
-      const views = admin.clients(device === '' ? null : device);
+      const views = await withoutStolenAnnouncements(backend, admin.clients(device === '' ? null : device));
       if (device !== '' && views.length === 0)
         throw new RpcError('NOT_FOUND', `there is no device ${device}`);
       const commands = waitingCommandsByDevice(admin.waitingOrders());
-      return encodeClientList(views, (view) => ({
+      const toProto = (view: ClientView): Client => ({
         ...clientToProto(view),
         waitingCommands: commands.get(view.device.id) ?? [],
-      }));
+      });
+      if (device === '') return encodeClientList(views, toProto);
+      return { clients: views.map(toProto), revokedUnits: [...admin.revokedUnits()] };
     },
 
     GetPolicy: () => policyToProto(admin.policy()),

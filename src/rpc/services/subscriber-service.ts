@@ -16,6 +16,7 @@ import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockRespons
 import type { StoredDocument } from '#platform/wire/gen/taa/v1/StoredDocument.js';
 import type { SubscriberServiceDefinition } from '#platform/wire/gen/taa/v1/SubscriberService.js';
 import { clientToProto, subscriberToProto } from './admin-service.js';
+import { withoutStolenAnnouncements } from './announced-units.js';
 import { CallerScope, notInScope } from './caller-scope.js';
 import type {
   Caller,
@@ -75,7 +76,8 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
     ListClients: queued(async (request, scope, { stepAside }) => {
       const wanted = textOf('device', request.device, 128);
       if (wanted !== '') scope.requireDevice(wanted);
-      const clients = wanted === '' ? scope.devices() : admin.clients(wanted);
+      const views = wanted === '' ? scope.devices() : admin.clients(wanted);
+      const clients = await withoutStolenAnnouncements(backend, views);
       // Only on request, because the list of devices must not wait for the index.
       const unitLists = request.withUnitLists
         ? await stepAside(() => subscriberIndex.unitLists(clients.map(({ device }) => device.id)))

@@ -51,7 +51,11 @@ export class SimulatedAgent {
   /** The unit with which the TSA signs the next token for this sender. */
   unitFor: (sender: 'agent' | 'client') => typeof unit = () => unit;
   #registered: Units = [unit.certificate];
+  #stolen: Units = [];
+  /** The certificates in the agent's folder `announced`. */
+  filedUnits: Units = [];
   readonly taa = {
+    announced: [] as Parameters<MonitorClient['announceUnits']>[0],
     isReachable: true,
     hasRecordingUnit: false,
     faults: [] as TokenFault[],
@@ -62,6 +66,7 @@ export class SimulatedAgent {
     ...idleClient,
     tokenLog: () => ({ ...idleClient.tokenLog(), isActive: this.taa.hasRecordingUnit }),
     deviceState: () => this.#deviceState(),
+    announceUnits: (units) => void (this.taa.announced = units),
     reportTokenFault: (fault) => this.#record(this.taa.faults, fault),
     reportWrongTokens: (report) => this.#record(this.taa.wrongTokens, report),
     auditNow: () => void (this.taa.requestedAudits += 1),
@@ -100,7 +105,7 @@ export class SimulatedAgent {
         this.stored = state;
         done(null);
       },
-      announcedUnits: () => [],
+      announcedUnits: () => this.filedUnits,
     };
     this.monitor = new TokenMonitor(this.#settings, {
       timers,
@@ -146,9 +151,10 @@ export class SimulatedAgent {
   }
 
   /** A node says which units are registered. */
-  register(units: Units): void {
+  register(units: Units, stolen: Units = []): void {
     this.#registered = units;
-    this.#prober.setUnits(units);
+    this.#stolen = stolen;
+    this.#prober.setUnits(units, stolen);
     this.monitor.refresh();
   }
 
@@ -237,6 +243,7 @@ export class SimulatedAgent {
       kind: 'deviceState',
       registered,
       announced: [],
+      stolen: this.#stolen,
       signerProblem: '',
       takesReports: true,
       takesWrongTokens: true,

@@ -185,9 +185,20 @@ export class AuditedDevice {
     cluster.propose('n1', { kind: 'void', device, sequence, reason: 'SIGNING_FAILED' });
   }
 
-  sendReport(report: DeviceReport): void {
+  /** Announces these units, as an agent does with whatever its TSA signs with. */
+  announce(certificates: readonly Uint8Array[]): void {
+    const body = encodeUnits(certificates);
+    const salt = this.cluster.random.bytes(16);
+    const details = sha256(concat([salt, body]));
+    this.sendReport({ report: 'unitReport', at: this.cluster.now, details }, salt, body);
+  }
+
+  sendReport(
+    report: DeviceReport,
+    salt: Uint8Array = new Uint8Array(0),
+    body: Uint8Array = new Uint8Array(0),
+  ): void {
     const { cluster, device } = this;
-    const none = new Uint8Array(0);
     const statement = encodeDeviceReport(clusterId, device, report);
     const signature = this.key.signNow(statement);
     const step = cluster.propose('n1', {
@@ -195,8 +206,8 @@ export class AuditedDevice {
       device,
       statement,
       signature,
-      salt: none,
-      body: none,
+      salt,
+      body,
     });
     if (!step.accepted) throw new Error(step.reason);
   }

@@ -36,6 +36,7 @@ function serve({ admin, log, doubts }: NodeBackend, cluster: Cluster): void {
   admin.interruptions = () => stateMachine.interruptions();
   admin.people = () => stateMachine.people();
   admin.waitingOrders = () => stateMachine.waitingOrders();
+  admin.isKeyRetired = (spki) => stateMachine.isKeyRetired(spki);
   admin.checkOrder = (order) => stateMachine.checkOrder(order);
   admin.clients = (id) =>
     stateMachine

@@ -52,7 +52,7 @@ export class SessionReports {
   readonly #send: (message: SessionResponse) => void;
   /** Identifies the state that was sent last. */
   #sentKey = '';
-  /** The keys of the list that was read last. The report of a theft leaves the list and its hash as they are. */
+  /** The keys of the lists that were read last. The report of a theft leaves the lists and their hashes as they are. */
   #unitKeys: readonly Uint8Array[] = [];
   #isReading = false;
   #isProposing = false;
@@ -95,12 +95,16 @@ export class SessionReports {
         this.#isReading = false;
         if (listed === null || announced === null) return;
         const certificates = listed.flatMap((der) => readUnitCertificate(der) ?? []);
-        this.#unitKeys = certificates.map(({ spki }) => spki.slice());
+        const candidates = announced.flatMap((der) => readUnitCertificate(der) ?? []);
+        this.#unitKeys = [...certificates, ...candidates].map(({ spki }) => spki.slice());
         this.#sentKey = key();
-        const registered = withoutIssuers(certificates).filter(
-          ({ spki }) => !stateMachine.isKeyRetired(spki),
-        );
-        this.#send(deviceStateOf(device, version, registered, announced, termination));
+        const isStolen = ({ spki }: UnitCertificate): boolean => stateMachine.isKeyRetired(spki);
+        const registered = withoutIssuers(certificates).filter((unit) => !isStolen(unit));
+        const refused = candidates.filter(isStolen).map(({ der }) => der);
+        this.#send({
+          ...deviceStateOf(device, version, registered, announced, termination),
+          ...(refused.length > 0 && { stolen: refused }),
+        });
         this.update();
       }),
     );

@@ -337,6 +337,11 @@ export class NodeBackendAdapter {
             terminationProposed: ending.has(device.id),
           }));
       },
+      isKeyRetired: (spki) => core.stateMachine.isKeyRetired(spki),
+      revokedUnits: () =>
+        ['UNIT_REVOKED', 'UNIT_REVOCATION_DISMISSED']
+          .flatMap((code) => this.#options.findings.active(code))
+          .map(({ about, message }) => ({ unit: about, message })),
       checkOrder: (order) => core.stateMachine.checkOrder(order),
       policy: () => core.stateMachine.policy(),
       people: () => core.stateMachine.people(),

@@ -40,7 +40,7 @@ export const fieldKinds = {
   LinkStatus: { connection: 'LINK_CHECK_', largeMessages: 'LINK_CHECK_', clockDatagrams: 'LINK_CHECK_' },
   ListAuditsResponse: { audits: 'PastAudit', next: 'int64', size: 'int64' },
   ListCertificatesResponse: { seen: 'SeenCertificate' },
-  ListClientsResponse: { clients: 'Client', unitLists: 'UnitList' },
+  ListClientsResponse: { clients: 'Client', unitLists: 'UnitList', revokedUnits: 'RevokedUnit' },
   ListConcernsResponse: { concerns: 'Concern' },
   ListDocumentsResponse: { documents: 'StoredDocument' },
   ListDoubtsResponse: { doubts: 'Doubt', proposed: 'Doubt', listedProposals: 'Doubt' },

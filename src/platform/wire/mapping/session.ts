@@ -91,6 +91,7 @@ export const { toProto: responseToProto, fromProto: responseFromProto } = field.
     deviceState: {
       registered: field.repeated(field.anyBytes),
       announced: field.repeated(field.anyBytes),
+      stolen: field.laterRepeated(field.anyBytes),
       signerProblem: field.anyText,
       lastFault: field.instant,
       takesReports: field.flag,

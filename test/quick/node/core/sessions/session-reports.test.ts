@@ -4,7 +4,7 @@
  */
 
 import test from 'ava';
-import { equalBytes } from '#base/bytes.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import { SessionReports, type ReportsNode } from '#node/core/sessions/session-reports.js';
 import { spkiOf } from '#platform/pki/signer.js';
@@ -34,6 +34,24 @@ test('the units of a device include neither the authorities of their chain nor a
   reports.update();
   reports.update();
   t.deepEqual(positions, [[0, 2], [2]]);
+});
+
+test('a device hears which of its announced units are stolen, also if the theft is reported later', (t) => {
+  const tsa = new AuditedDevice();
+  const stolen = createUnit('Stolen');
+  const list = [createUnit('Next').certificate, stolen.certificate];
+  tsa.announce(list);
+  const readBody = (_hash: Uint8Array, done: (error: null, body: object) => void): void =>
+    done(null, { bytes: encodeUnits(list) });
+  const node = { stateMachine: tsa.cluster.stateMachine, env: { storage: { ledger: { readBody } } } };
+  const heard: (readonly string[] | undefined)[] = [];
+  const reports = new SessionReports(node as unknown as ReportsNode, tsa.device, (message) => {
+    if (message.kind === 'deviceState') heard.push(message.stolen?.map((der) => hexOf(der)));
+  });
+  reports.update();
+  tsa.order({ command: 'compromiseKey', spki: spkiOf(stolen.key), since: null, reason: 'stolen' });
+  reports.update();
+  t.deepEqual(heard, [undefined, [hexOf(stolen.certificate)]]);
 });
 
 test('a device hears when its service will end, that the order was cancelled, and that the end has come', (t) => {

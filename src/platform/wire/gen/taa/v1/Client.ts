@@ -102,7 +102,8 @@ export interface Client {
    */
   'lastAuditTaiNs'?: (number | string | Long);
   /**
-   * The salted hash of the certificates that it has announced as units, for GetBody; empty if there are none.
+   * The salted hash of the certificates that it has announced as units, for GetBody; empty if there are none, or if all
+   * their keys were reported as stolen.
    */
   'announcedUnits'?: (Buffer | Uint8Array | string);
   /**
@@ -276,7 +277,8 @@ export interface Client__Output {
    */
   'lastAuditTaiNs': (string);
   /**
-   * The salted hash of the certificates that it has announced as units, for GetBody; empty if there are none.
+   * The salted hash of the certificates that it has announced as units, for GetBody; empty if there are none, or if all
+   * their keys were reported as stolen.
    */
   'announcedUnits': (Buffer);
   /**

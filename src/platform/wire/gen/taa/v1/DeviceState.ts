@@ -51,6 +51,10 @@ export interface DeviceState {
    * That termination has taken effect, so no release will follow the stop order.
    */
   'serviceEnded'?: (boolean);
+  /**
+   * Those of `announced` whose keys were reported as stolen, and which are therefore never registered.
+   */
+  'stolen'?: (Buffer | Uint8Array | string)[];
 }
 
 /**
@@ -101,4 +105,8 @@ export interface DeviceState__Output {
    * That termination has taken effect, so no release will follow the stop order.
    */
   'serviceEnded': (boolean);
+  /**
+   * Those of `announced` whose keys were reported as stolen, and which are therefore never registered.
+   */
+  'stolen': (Buffer)[];
 }
