@@ -9,7 +9,7 @@ import { EVERYBODY } from '#state-machine/register/entry.js';
 import { NS_PER_S } from '#base/time/types.js';
 import { type Doubt, concernsDevice, isOpenEnded } from '#evidence/doubts/doubt.js';
 import { fetchRecord } from '../operator/orders/proposal.js';
-import { type EntryWithTexts, fetchEntry } from '../operator/register/entries.js';
+import { type EntryWithTexts, fetchEntries, fetchEntry } from '../operator/register/entries.js';
 import { commonOf, fieldsOf } from '#state-machine/records/index.js';
 import type { RecordType } from '#state-machine/records.js';
 import { usageError } from '../cluster-client/errors.js';
@@ -41,12 +41,29 @@ async function causeOf(connection: Connection, { opened }: EntryWithTexts): Prom
   return { name, leaf, record, time: commonOf(record).time ?? 0n };
 }
 
+/** The numbers of the open incidents that the report of this key has opened. @throws RpcError */
+export async function findIncidentsOfKey(
+  connection: Connection,
+  spki: Uint8Array,
+): Promise<readonly number[]> {
+  const numbers: number[] = [];
+  for (const entry of await fetchEntries(connection, { withoutTexts: true })) {
+    if (entry.kind !== 'incident' || entry.closed !== null) continue;
+    const stolen = stolenKeyOf(await causeOf(connection, entry));
+    if (stolen !== undefined && equalBytes(stolen, spki)) numbers.push(entry.number);
+  }
+  return numbers;
+}
+
+const stolenKeyOf = (cause: CauseRecord | null): Uint8Array | undefined =>
+  cause === null ? undefined : fieldsOf('keyCompromised', cause.record).spki;
+
 const beginningOf = ({ since }: EntryWithTexts, cause: CauseRecord | null): bigint =>
   min(since ?? 0n, cause?.time ?? since ?? 0n);
 
 /** An entry causes no doubt itself. These are the doubts of the record that opened it, or else those that overlap its period. */
 function doubtsOf(all: readonly Doubt[], entry: EntryWithTexts, cause: CauseRecord | null): readonly Doubt[] {
-  const spki = cause === null ? undefined : fieldsOf('keyCompromised', cause.record).spki;
+  const spki = stolenKeyOf(cause);
   if (spki !== undefined) return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
   // A root alone cannot forge evidence.
   if (commonOf(cause?.record ?? null).type === 'rootDistrusted') return [];

@@ -30,6 +30,7 @@ import { formatNs } from '#base/time/duration-text.js';
 import { formatSpan, utc } from '#operations/operator/time-text.js';
 import { fingerprintOf, fetchClients } from '#operations/cluster-client/answers.js';
 import { fetchUnits, describeUnit } from '#operations/operator/units.js';
+import { fetchLostUnits, type LostUnits } from '#operations/operator/lost-units.js';
 import { isRecordingKey, unitKeysOf } from '#operations/operator/recording-units.js';
 import { fetchDisprovedAccuracy } from '#operations/cluster-client/stated-accuracy.js';
 import { messageOf } from '#base/thrown.js';
@@ -73,6 +74,8 @@ interface ClientWithState extends ListedClient {
   readonly disprovedAccuracy: bigint | null;
   /** The doubts without an end that concern the device. */
   readonly lastingDoubts: readonly Doubt[];
+  /** All doubts that the caller may know. */
+  readonly doubts: readonly Doubt[];
 }
 
 async function fetchClientsWithState(
@@ -83,7 +86,7 @@ async function fetchClientsWithState(
   const [surveyed, clients, doubts] = await Promise.all([
     survey(connected.connection),
     fetchClientsWithSessions(connected, typed),
-    fetchLastingDoubts(connected, session),
+    fetchDoubts(connected, session),
   ]);
   const present = await checkService(connected.connection, surveyed, clients);
   if (present.isWithoutService)
@@ -102,23 +105,22 @@ async function fetchClientsWithState(
       `the accuracy that tokens state could not be compared with the audits: ${messageOf(error)}`,
     );
   }
+  const lasting = doubts.filter(isLasting);
   return clients.map((client, i) => ({
     ...client,
     judged: deviceOf(client, present, client.connectedTo.length > 0),
     laboratory: present.best.laboratory,
     now: present.now,
     disprovedAccuracy: accuracies[i] ?? null,
-    lastingDoubts: client.retired ? [] : doubts.filter((doubt) => concernsDevice(doubt, client.device)),
+    lastingDoubts: client.retired ? [] : lasting.filter((doubt) => concernsDevice(doubt, client.device)),
+    doubts,
   }));
 }
 
 /** The states of the TSAs are still worth showing if a node cannot list the doubts. */
-async function fetchLastingDoubts(
-  { connection }: ClusterAccess,
-  session: Session,
-): Promise<readonly Doubt[]> {
+async function fetchDoubts({ connection }: ClusterAccess, session: Session): Promise<readonly Doubt[]> {
   try {
-    return (await listDoubts(connection))?.doubts.filter(isLasting) ?? [];
+    return (await listDoubts(connection))?.doubts ?? [];
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
     warnerOf(session)(`the doubts could not be read, so new tokens may be in doubt: ${error.reason}`);
@@ -193,6 +195,7 @@ const documentOf = ({
   now: _now,
   disprovedAccuracy,
   lastingDoubts,
+  doubts: _doubts,
   ...client
 }: ClientWithState) => ({
   ...(jsonOf(client) as Readonly<Record<string, Json>>),
@@ -309,7 +312,8 @@ export const showCommand = command(
     withConnection(flags, session, async (connected) => {
       for (const client of await fetchClientsWithState(connected, flags.device, session)) {
         const units = (await fetchUnits(connected, client.units)).map((der) => unitOf(client, der));
-        const document = { ...documentOf(client), timeStampingUnits: units };
+        const lost = await fetchLostUnits(connected.connection, client, client.doubts);
+        const document = { ...documentOf(client), timeStampingUnits: units, ...lostUnitsJson(lost) };
         printAnswer(session, flags, document, {
           opening: () =>
             showOpening({
@@ -318,8 +322,9 @@ export const showCommand = command(
               endsOn: comingEndOf(client),
               isAccuracyDisproved: client.disprovedAccuracy !== null,
               isInDoubt: client.lastingDoubts.length > 0,
+              hasRevokedUnit: lost.revoked.length > 0,
             }),
-          rest: () => clientFields(client, units) + adviceFor([client], connected, 'show'),
+          rest: () => clientFields(client, units, lost) + adviceFor([client], connected, 'show'),
         });
       }
     }),
@@ -330,7 +335,11 @@ const unitOf = (client: Client, der: Uint8Array) => ({
   recording: unitKeysOf([der]).some((key) => isRecordingKey(client, key)),
 });
 
-function clientFields(client: ClientWithState, units: readonly ReturnType<typeof unitOf>[]): string {
+function clientFields(
+  client: ClientWithState,
+  units: readonly ReturnType<typeof unitOf>[],
+  lost: LostUnits,
+): string {
   const { policy, keys } = client;
   return renderFields([
     ['device', client.device],
@@ -365,8 +374,18 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
           `${subject}, until ${until} (SHA-256 ${hash})${recording ? ', recording' : ''}`,
         ] as const,
     ),
+    ...lost.revoked.map(({ message }) => ['REVOKED', message] as const),
+    ...lost.stolen.map(
+      ({ name, doubt }) =>
+        ['stolen unit', `${name}, reported at ${utc(doubt.reported)} (doubt ${doubt.id})`] as const,
+    ),
   ]);
 }
+
+const lostUnitsJson = ({ revoked, stolen }: LostUnits) => ({
+  revokedUnits: revoked.map(({ sha256, message }) => ({ sha256, message })),
+  stolenUnits: stolen.map(({ name, doubt }) => ({ name, doubt: String(doubt.id) })),
+});
 
 const tokenLogFields = (client: Client): readonly (readonly [name: string, value: string])[] => [
   ['tokens recorded', count(Number(client.recordedTokens))],

@@ -14,11 +14,12 @@ export interface ShownClient {
   readonly isAccuracyDisproved: boolean;
   /** A doubt without an end concerns it. */
   readonly isInDoubt: boolean;
+  readonly hasRevokedUnit?: boolean;
 }
 
 /** The state in the console's words, and whatever the rows below hold against a good state. */
 export function showOpening(shown: ShownClient): string {
-  const { judged, stopAcknowledged, endsOn, isAccuracyDisproved, isInDoubt } = shown;
+  const { judged, stopAcknowledged, endsOn, isAccuracyDisproved, isInDoubt, hasRevokedUnit = false } = shown;
   const told = stateToTell(judged);
   const state = shownState(judged);
   const gap = gapToTell(judged);
@@ -29,6 +30,7 @@ export function showOpening(shown: ShownClient): string {
     told === 'stopped' && isRemedyWaiting(judged) && 'its release awaits approval',
     state === 'stopped' && !stopAcknowledged && 'the TSA has not acknowledged the stop order',
     gap !== null && gapMessages(gap, 'en').title.replace(/^./, (first) => first.toLowerCase()),
+    hasRevokedUnit && 'a CA has revoked one of its units',
     isInDoubt && 'a doubt without an end applies to its new tokens',
     isAccuracyDisproved && 'the accuracy that its tokens state is disproved',
     judged.retirementProposed && 'its retirement awaits approval',

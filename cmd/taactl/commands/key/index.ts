@@ -22,8 +22,6 @@ import { printDryRun } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { fingerprintOf } from '#operations/cluster-client/answers.js';
-import { nameOf } from '#operations/cluster-client/device-lookup.js';
-import { commandFor } from '#operations/cluster-client/device-troubles.js';
 import { doubtSentence } from '#operations/operator/orders/doubt-changes.js';
 import { isStolenUnitRecording } from '#operations/operator/recording-units.js';
 import {
@@ -40,6 +38,7 @@ import {
 } from '#operations/procedures/key-compromise.js';
 import { fetchFrozenTimes, type FrozenTimes } from '#operations/operator/frozen-times.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
+import { listStepsAfterTheft, type RemainingStep } from '#operations/procedures/steps-after-theft.js';
 import { startFields, type TheftStart } from '#operations/procedures/theft-start.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 import { importCommand, showCommand, tryCommand } from './token.js';
@@ -107,6 +106,9 @@ const compromise = command(
       const late = await findLaggingNodes(connected.connection, last, stillAccepted === null);
       const found = await findingsOf(connected, key.spki);
       const targets = await Promise.all(orders.map((order) => fetchTarget(connected.connection, order)));
+      const files = request?.files ?? [];
+      const theft = { spki: key.spki, doubts: found?.doubts ?? null, requestFiles: files };
+      const remainingSteps = await listStepsAfterTheft(connected.connection, theft);
       printResult(session, flags, {
         about: [
           ...targets.flatMap(targetFields),
@@ -114,7 +116,6 @@ const compromise = command(
             orders.flatMap((order) => (order.command === 'compromiseKey' ? orderConsequences(order) : [])),
           ),
         ],
-        holders: [...new Set(targets.flatMap((target) => (target?.client ? nameOf(target.client) : [])))],
         key,
         start,
         leap,
@@ -126,7 +127,8 @@ const compromise = command(
         frozenTimes: await fetchFrozenTimes(connected.connection),
         isRecording: await isStolenUnitRecording(connected.connection, found?.doubts ?? []),
         untold,
-        files: request?.files ?? [],
+        files,
+        remainingSteps,
       });
     }),
 );
@@ -143,8 +145,6 @@ export const keyCommands = group('key', 'Move keys to hardware tokens, and repor
 interface CompromiseResult {
   /** The holders of the key by name, and what may follow. */
   readonly about: Fields;
-  /** The names of the TSAs that lose the key by this report. */
-  readonly holders: readonly string[];
   readonly key: GivenKey;
   readonly start: TheftStart;
   readonly leap: LeapTable;
@@ -159,14 +159,21 @@ interface CompromiseResult {
   /** Devices whose unit had the key, and whose subscribers are not notified by a cluster before version 7. */
   readonly untold: readonly string[];
   readonly files: readonly string[];
+  readonly remainingSteps: readonly RemainingStep[];
 }
+
+/** Each command has a line of its own, so that it can be copied. */
+const stepFields = (steps: readonly RemainingStep[]): Fields =>
+  steps.flatMap(({ text, commands }, i): Fields => [
+    [`next ${i + 1}`, text],
+    ...commands.map((line) => ['', line] as const),
+  ]);
 
 function printResult(
   session: Session,
   flags: GlobalFlags,
   {
     about,
-    holders,
     key,
     start,
     leap,
@@ -179,6 +186,7 @@ function printResult(
     isRecording,
     untold,
     files,
+    remainingSteps,
   }: CompromiseResult,
 ): void {
   const { since, given } = start;
@@ -206,6 +214,7 @@ function printResult(
     doubts: found?.doubts.map((doubt) => doubtJson(doubt, leap)) ?? null,
     subscribersNotToldOf: untold,
     revocationRequest: files,
+    remainingSteps: remainingSteps.map(({ step, text, commands }) => ({ step, text, commands })),
   };
   const allApplied =
     stillAccepted === null
@@ -233,15 +242,6 @@ function printResult(
         ['not applied yet', late.length === 0 ? allApplied : late.join(', ')],
         ...document.stillAccepted.map((text) => ['STILL ACCEPTED', text] as const),
         ...files.map((file) => ['for the authority', file] as const),
-        [
-          'next',
-          found?.doubts.some(({ cause }) => cause === 'unitKey') === true
-            ? commandFor(
-                'the TSA makes a unit with a new key, and you register it: taactl client add-unit DEVICE CERTIFICATE --record-tokens',
-                holders.length === 1 ? holders.join() : '',
-              )
-            : 'give whoever used it another key: taactl client add-key, person rotate, node request-issuing; for a root, key distrust-root',
-        ],
         ...(found?.doubts ?? []).map(
           (doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap, frozenTimes)] as const,
         ),
@@ -272,6 +272,7 @@ function printResult(
         ...scopeFields(found?.doubts ?? [], listed, leap, isRecording),
       ]),
       ...certificatesTables(listed),
+      renderFields(stepFields(remainingSteps)),
     ].join('\n'),
   );
 }
