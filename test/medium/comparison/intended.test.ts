@@ -10,6 +10,7 @@ import type {
 import { flawsOf, intend } from '../../support/comparison/intended-difference.js';
 import { INTENDED_SINCE, intendedDifferences } from '../../support/comparison/intended.js';
 import type { StoryName } from '../../support/comparison/stories.js';
+import { opensslTest } from '../../support/openssl.js';
 
 test('the intended differences are those from the last release', (t) => {
   t.is<string, string>(INTENDED_SINCE, LAST_RELEASE, 'empty the list in test/support/comparison/intended.ts');
@@ -25,11 +26,16 @@ test('the newest entry of the changelog tells of each intended difference', (t) 
   );
 });
 
-for (const entry of intendedDifferences)
-  test(`the difference "${entry.changelog}" is intended in ${JSON.stringify(entry.example)}, and in no neighbouring story`, async (t) => {
-    t.timeout(600_000);
-    t.deepEqual(await flawsOf(entry), []);
-  });
+for (const entry of intendedDifferences) {
+  const declare = entry.subject === 'document' ? opensslTest : test;
+  declare(
+    `the difference "${entry.changelog}" is intended in ${JSON.stringify(entry.example)}, and in no neighbouring story`,
+    async (t) => {
+      t.timeout(600_000);
+      t.deepEqual(await flawsOf(entry), []);
+    },
+  );
+}
 
 const after = (days: number) => ({ kind: 'tables', title: `in service for ${days} days` }) as const;
 

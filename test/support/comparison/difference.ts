@@ -5,6 +5,8 @@ import type { JudgedMoment, MomentRefusal } from '#evidence/moment/index.js';
 import type { Colour } from '#reporting/compliance/core/finding.js';
 import type { Finding } from '#reporting/reports/rendering/result/finding.js';
 import type { Answer } from '#evidence/answer/answer.js';
+import type { Line } from '../verifier/folders/readers.js';
+import type { Scene } from '../verifier/folders/scene.js';
 import type { MonthFacts } from './months.js';
 
 export interface AnswerResult {
@@ -36,6 +38,9 @@ export interface ReportResult {
 export interface RowResult {
   readonly colour: Colour | 'absent';
 }
+
+/** The JSON of one document. Its answer is `absent` if the check has no such line. */
+export type DocumentResult = Partial<Line> & { readonly answer: string };
 
 interface Compared<Result> {
   /** The options of `npm run compare` that repeat this history. */
@@ -101,7 +106,16 @@ export interface RowSituation {
   readonly story: string;
 }
 
-export type Situation = AnswerSituation | ReportSituation | RowSituation;
+export interface DocumentSituation {
+  readonly subject: 'document';
+  readonly scene: Scene;
+  /** The name of the line, or `.` for the exit code and the rest of the JSON. */
+  readonly file: string;
+  /** The check has a period, and only the document's presence in it is compared. */
+  readonly hasPeriod: boolean;
+}
+
+export type Situation = AnswerSituation | ReportSituation | RowSituation | DocumentSituation;
 
 export interface AnswerDifference extends Compared<AnswerResult>, AnswerSituation {
   /** The answer of the release about the same token, with another choice of its evidence. */
@@ -110,13 +124,14 @@ export interface AnswerDifference extends Compared<AnswerResult>, AnswerSituatio
 
 export type ReportDifference = Compared<ReportResult> & ReportSituation;
 export type RowDifference = Compared<RowResult> & RowSituation & { readonly row: string };
-export type Difference = AnswerDifference | ReportDifference | RowDifference;
+export type DocumentDifference = Compared<DocumentResult> & DocumentSituation;
+export type Difference = AnswerDifference | ReportDifference | RowDifference | DocumentDifference;
 
 /** What the comparison of one history found. */
-export interface Comparison {
+export interface Comparison<Found extends Difference = Difference> {
   /** The verdict of the working tree for each question, such as `yes`. The totals show what a run has reached. */
   readonly verdicts: readonly string[];
-  readonly differences: readonly Difference[];
+  readonly differences: readonly Found[];
 }
 
 export function differingFields<Result extends object>(
@@ -140,6 +155,13 @@ function show(value: unknown): string {
 /** One line for each innermost field that differs. */
 export function changesBetween(released: unknown, current: unknown, path = ''): readonly string[] {
   if (isDeepStrictEqual(released, current)) return [];
+  if (
+    Array.isArray(released) &&
+    Array.isArray(current) &&
+    released.length === current.length &&
+    released.every(isRecord)
+  )
+    return released.flatMap((item, at) => changesBetween(item, current[at], `${path}.${at}`));
   if (!isRecord(released) || !isRecord(current)) return [`${path}: ${show(released)} -> ${show(current)}`];
   const fields = new Set([...Object.keys(released), ...Object.keys(current)]);
   return [...fields].flatMap((field) =>

@@ -1,35 +1,41 @@
 /** `npm run compare`: lists the verdicts in which the working tree differs from a release. Exit status 1 means an unintended difference. */
 
-import { buildRelease, LAST_RELEASE } from '../cluster/builds/released-program.js';
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { buildCommit, buildRelease, LAST_RELEASE } from '../cluster/builds/released-program.js';
 import { CommandLine } from '../command-line.js';
 import { compareAnswers } from './answers.js';
 import { compareTables } from './compliance.js';
 import { changesBetween, type Comparison, type Difference } from './difference.js';
+import { withFolderComparison } from './folders.js';
 import { generateHistory } from './histories.js';
-import { intendedDifferences as intended } from './intended.js';
+import { intendedDifferences } from './intended.js';
 import { eventKinds, setUps } from './months.js';
-import { loadProgram } from './program.js';
+import { loadProgram, type Programs } from './program.js';
 import { compareMonth } from './reports.js';
 import { ruleNames } from './rules-met.js';
 import { findSeed, SAMPLE, seedsFrom } from './sample.js';
 import { questionOfStory, tokenStoryTitles } from './token-stories.js';
 import { questionsOfWorld } from './worlds.js';
 
-const KINDS = ['histories', 'worlds', 'months', 'stories', 'tables'] as const;
+const KINDS = ['histories', 'worlds', 'months', 'folders', 'stories', 'tables'] as const;
 const SEARCHED_SEEDS = 5_000;
 
 const line = new CommandLine(
   [
-    'usage: npm run compare -- [--histories N] [--worlds N] [--months N] [--stories] [--tables] [--from SEED] [--release COMMIT]',
+    'usage: npm run compare -- [--histories N] [--worlds N] [--months N] [--folders N] [--stories] [--tables] [--from SEED] [--with BUILD]',
     '       npm run compare -- --find NAME [--from SEED]',
     `  --histories  the answers about a token in N short histories`,
     `  --worlds     the answers about some tokens in N worlds of npm run answers`,
     `  --months     the monthly reports of N months`,
+    '  --folders    the JSON of taactl check for N folders',
     '  --stories    the answers about a token in fixed stories',
     '  --tables     the colours of the compliance table in fixed stories',
     '  --from       the first seed of each kind; the default is 1',
+    '  --with       a built checkout or a commit in place of the last release; no difference is then intended',
     '  --find       a seed for the sample: a history that meets this rule, or a month with this set-up or event',
-    'Without any of the first five options, the command compares a sample of each kind.',
+    'Without any of the first six options, the command compares a sample of each kind.',
   ].join('\n'),
 );
 const { values } = line.read({
@@ -37,6 +43,8 @@ const { values } = line.read({
     histories: { type: 'string' },
     worlds: { type: 'string' },
     months: { type: 'string' },
+    folders: { type: 'string' },
+    with: { type: 'string' },
     stories: { type: 'boolean' },
     tables: { type: 'boolean' },
     find: { type: 'string' },
@@ -45,6 +53,7 @@ const { values } = line.read({
 });
 const isSample = !KINDS.some((kind) => kind in values);
 const from = line.wholeNumber('from', values.from);
+const intended = values.with === undefined ? intendedDifferences : [];
 
 function seedsOf(kind: keyof typeof SAMPLE): readonly number[] {
   if (!isSample) return seedsFrom(from, line.wholeNumber(kind, values[kind] ?? '0'));
@@ -52,7 +61,12 @@ function seedsOf(kind: keyof typeof SAMPLE): readonly number[] {
   return [...new Set([...SAMPLE[kind], ...examples])];
 }
 
-const seeds = { histories: seedsOf('histories'), worlds: seedsOf('worlds'), months: seedsOf('months') };
+const seeds = {
+  histories: seedsOf('histories'),
+  worlds: seedsOf('worlds'),
+  months: seedsOf('months'),
+  folders: seedsOf('folders'),
+};
 
 if (values.find !== undefined) {
   if (![...ruleNames, ...setUps, ...eventKinds].includes(values.find))
@@ -62,10 +76,26 @@ if (values.find !== undefined) {
   process.exit(seed === undefined ? 1 : 0);
 }
 
-const programs = {
-  released: await loadProgram(buildRelease(LAST_RELEASE)),
-  current: await loadProgram(process.cwd()),
-};
+function buildOf(name: string): string {
+  if (existsSync(join(name, 'dist'))) return resolve(name);
+  const { status, stdout } = spawnSync('git', ['rev-parse', '--verify', `${name}^{commit}`], {
+    encoding: 'utf8',
+  });
+  return status === 0
+    ? buildCommit(stdout.trim())
+    : line.refuse(`--with ${name} is no built checkout and no commit`);
+}
+
+const other = values.with === undefined ? buildRelease(LAST_RELEASE) : buildOf(values.with);
+
+let loaded: Programs | undefined;
+
+/** Folders need only the other build's command line, so they can be compared although its modules have moved. */
+async function loadPrograms(): Promise<Programs> {
+  loaded ??= { released: await loadProgram(other), current: await loadProgram(process.cwd()) };
+  return loaded;
+}
+
 const intendedCounts = new Map(intended.map(({ changelog }) => [changelog, 0]));
 let unintended = 0;
 
@@ -81,6 +111,7 @@ function print(difference: Difference): void {
   console.log(`DIFFERENT ${subject}: npm run compare -- ${replay}`);
   console.log(`  story: ${story}`);
   if (subject === 'answer') console.log(`  evidence: ${difference.evidence}`);
+  if (subject === 'document') console.log(`  file: ${difference.file}`);
   if (subject === 'row') console.log(`  row: ${difference.row}`);
   for (const change of changesBetween(released, current)) console.log(`  ${change}`);
 }
@@ -95,7 +126,8 @@ async function compareAll(
   if (seedsOfKind.length === 0) return;
   const seen = new Map<string, number>();
   for (const seed of seedsOfKind) {
-    const replay = kind in seeds ? `--${kind} 1 --from ${seed}` : `--${kind}`;
+    const story = kind in seeds ? `--${kind} 1 --from ${seed}` : `--${kind}`;
+    const replay = values.with === undefined ? story : `${story} --with ${values.with}`;
     const { verdicts, differences } = await compare(seed, replay).catch((cause: unknown) => {
       throw new Error(`the comparison failed: npm run compare -- ${replay}`, { cause });
     });
@@ -107,21 +139,28 @@ async function compareAll(
 }
 
 await compareAll('histories', seeds.histories, async (seed, replay) => {
+  const programs = await loadPrograms();
   const question = await generateHistory(seed, [programs.released, programs.current]);
   return compareAnswers(programs, [question], replay);
 });
 await compareAll('worlds', seeds.worlds, async (seed, replay) =>
-  compareAnswers(programs, await questionsOfWorld(seed), replay),
+  compareAnswers(await loadPrograms(), await questionsOfWorld(seed), replay),
 );
-await compareAll('months', seeds.months, (seed, replay) => compareMonth(programs, seed, replay));
+await compareAll('months', seeds.months, async (seed, replay) =>
+  compareMonth(await loadPrograms(), seed, replay),
+);
+if (seeds.folders.length > 0)
+  await withFolderComparison(other, (compare) => compareAll('folders', seeds.folders, compare));
 // The fixed stories need no seed, and run once.
 const onceFor = (kind: 'stories' | 'tables'): readonly number[] => (isSample || kind in values ? [0] : []);
-await compareAll('stories', onceFor('stories'), (_, replay) =>
-  compareAnswers(programs, tokenStoryTitles.map(questionOfStory), replay),
+await compareAll('stories', onceFor('stories'), async (_, replay) =>
+  compareAnswers(await loadPrograms(), tokenStoryTitles.map(questionOfStory), replay),
 );
-await compareAll('tables', onceFor('tables'), (_, replay) => compareTables(programs, replay));
+await compareAll('tables', onceFor('tables'), async (_, replay) =>
+  compareTables(await loadPrograms(), replay),
+);
 
-console.log(`Verdicts of the working tree that were compared with ${LAST_RELEASE}:`);
+console.log(`Verdicts of the working tree that were compared with ${values.with ?? LAST_RELEASE}:`);
 for (const total of totals) console.log(`  ${total}`);
 for (const [changelog, count] of intendedCounts) console.log(`${count} intended: ${changelog}`);
 console.log(`${unintended} not intended`);

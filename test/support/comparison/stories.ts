@@ -5,6 +5,7 @@
 
 import { complianceStories } from './compliance-stories.js';
 import { evidenceChoices, type Situation } from './difference.js';
+import { situationsOfFolder } from './folders.js';
 import { generateHistory } from './histories.js';
 import { generateMonth } from './months.js';
 import { questionOfStory } from './token-stories.js';
@@ -13,7 +14,7 @@ import type { Question } from './answers.js';
 
 /** `kind` is the option of `npm run compare` that tells the story. */
 export type StoryName =
-  | { readonly kind: 'histories' | 'worlds' | 'months'; readonly seed: number }
+  | { readonly kind: 'histories' | 'worlds' | 'months' | 'folders'; readonly seed: number }
   | { readonly kind: 'stories' | 'tables'; readonly title: string };
 
 export async function situationsIn(story: StoryName): Promise<readonly Situation[]> {
@@ -26,6 +27,8 @@ export async function situationsIn(story: StoryName): Promise<readonly Situation
       return situationsOfQuestion(questionOfStory(story.title));
     case 'months':
       return [{ subject: 'report', facts: generateMonth(story.seed).facts }];
+    case 'folders':
+      return situationsOfFolder(story.seed);
     case 'tables':
       if (!(story.title in complianceStories)) throw new Error(`there is no story "${story.title}"`);
       return [{ subject: 'row', story: story.title }];

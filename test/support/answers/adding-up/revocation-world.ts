@@ -24,7 +24,7 @@ const generalizedTime = (at: PosixSeconds): Uint8Array =>
   encode(Tag.generalizedTime, bytesOf(new Date(1000 * at).toISOString().replaceAll(/[-:T]|\.000/g, '')));
 
 /** OpenSSL dates a response by this machine's clock. The result is current for a day from `at`. */
-function redated(response: Uint8Array, at: PosixSeconds, signer: Holder): Uint8Array {
+export function redated(response: Uint8Array, at: PosixSeconds, signer: Holder): Uint8Array {
   const produced = withFields(response, [...RESPONSE_DATA, 1], generalizedTime(at));
   const begun = withFields(produced, [...RESPONSE_DATA, 2, 0, 2], generalizedTime(at));
   return signedWith(

@@ -86,10 +86,15 @@ function verifyEntryIn(directory: string): string {
   return posix.relative('dist', exports['./verify'].default);
 }
 
-/** Builds the release once for each clone. @returns the built checkout */
+/** Builds the commit once for each clone. @param commit a hash, because a branch moves @returns the built checkout */
+export function buildCommit(commit: string): string {
+  const directory = join(cache, `taa-${commit}`);
+  makeOnce(directory, (scratch) => build(commit, scratch));
+  return directory;
+}
+
 export function buildRelease(release: Release): string {
-  const directory = join(cache, `taa-${release}`);
-  makeOnce(directory, (scratch) => build(release, scratch));
+  const directory = buildCommit(release);
   if (ALL_RELEASES.indexOf(release) <= ALL_RELEASES.indexOf(RELEASE_0_15))
     makeOnce(join(directory, 'node_modules'), lendRocksdb);
   return directory;
@@ -145,7 +150,7 @@ function standInForEncodingDetector(modules: string): void {
   );
 }
 
-function build(release: Release, scratch: string): void {
+function build(release: string, scratch: string): void {
   const parts = ['cmd', 'src', 'proto', 'deploy', 'scripts', 'package.json', 'tsconfig.json'];
   const archive = spawnSync('git', ['archive', release, '--', ...parts], {
     cwd: root,

@@ -87,7 +87,7 @@ const signedData = (...fields: readonly Uint8Array[]): Uint8Array =>
 
 export const withoutSigners = signedData(setOf(), sequence(oid(DATA)), setOf());
 
-const EMPTY_CONTENTS = `<${'0'.repeat(20_000)}>`;
+const EMPTY_CONTENTS = `<${'0'.repeat(24_000)}>`;
 const EMPTY_RANGE = `[${' '.repeat(41)}]`;
 
 export const emptySignature = `<< /SubFilter /ETSI.CAdES.detached /Contents ${EMPTY_CONTENTS} /ByteRange ${EMPTY_RANGE} >>`;
