@@ -124,7 +124,7 @@ notices:
   # Who is told when an entry of the register is due, by the registered name of its person responsible; without a name, for all others.
   staff: [{ name: facilities, email: facilities@example.jp }, { email: office@example.jp }]
 
-# Once a day, the node reads the CRL that the certificate of each registered time-stamping unit names. For a CA whose own certificate is
+# Every hour, the node reads the CRL that the certificate of each registered time-stamping unit names. For a CA whose own certificate is
 # neither registered with the unit nor published, add "issuers: FILE".
 revocation:
   check: true

@@ -225,7 +225,7 @@ export function openComponents(
         logger,
       }),
     );
-  closers.add(
+  const revocation = closers.add(
     new RevocationMonitor({
       config: config.revocation,
       node: core,
@@ -320,6 +320,7 @@ export function openComponents(
     rebuildSpace,
     served,
     compliance,
+    revocation,
     ntp,
   };
 }

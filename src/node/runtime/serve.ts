@@ -28,7 +28,7 @@ const STOP_GRACE_MS = 1000;
 
 export interface Daemon {
   readonly core: NodeCore;
-  /** Reads the watched files, reloads the TLS certificate and logs the result, and repeats the daily report. */
+  /** Reads the watched files, reloads the TLS certificate and logs the result, repeats the daily report, and reads the CRLs. */
   reload(): Promise<void>;
   /** Hands leadership over, ends sessions, closes everything. */
   stop(): Promise<void>;
@@ -110,7 +110,7 @@ async function startListeners(node: RunningNode, components: Components): Promis
 /** @returns what they do at a reload */
 function startJobs(
   { options, core, hostEnvironment, findings, closers }: RunningNode,
-  { renewal, ends, history, records, compliance, backups, safe, rebuildSpace }: Components,
+  { renewal, ends, history, records, compliance, backups, safe, rebuildSpace, revocation }: Components,
 ): Daemon['reload'] {
   const { config, logger } = options;
   closers.add(renewal).start();
@@ -156,6 +156,7 @@ function startJobs(
     daily.runAgain();
     void compliance.refresh();
     void rebuildSpace.check();
+    void revocation.checkAll();
     void startCheck.check(true);
   };
 }

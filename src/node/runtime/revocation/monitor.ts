@@ -4,26 +4,24 @@
  * whether a key was stolen.
  */
 
-import { once } from 'node:events';
-import { Worker } from 'node:worker_threads';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
 import { messageOf } from '#base/thrown.js';
 import { DAY_S } from '#base/time/types.js';
 import { isCompromise, type Revocation } from '#evidence/validity/status.js';
+import type { EnvironmentVariables } from '#platform/wire/http/proxy.js';
 import { retirementsIn } from '#state-machine/subscribers/retirement.js';
 import { calledOff } from '../../core/health/check-alarm.js';
 import type { NodeCore } from '../../core/node.js';
 import type { RevocationConfig } from '../config/revocation.js';
 import type { FindingBoard } from '../findings/board.js';
-import type { CrlAnswer, CrlQuestion } from './crl-reading.js';
+import { CrlReader, type CrlAnswer } from './crl-reader.js';
+import { CrlResources } from './crl-resources.js';
 import { UnitLists, type UnitSource, type WatchedUnit } from './unit-lists.js';
 
 const PERIOD_MS = 30_000;
-/** An hour short of a day, so that the alert comes within a day of the CRL. */
-const READ_EVERY_S = DAY_S - 3_600;
-const RETRY_S = 3_600;
+const READ_EVERY_S = 3_600;
 const UNREAD_DAYS = 7;
 
 const REVOKED = 'UNIT_REVOKED';
@@ -43,11 +41,17 @@ export interface RevocationMonitorOptions extends UnitSource {
   readonly node: Pick<NodeCore, 'stateMachine' | 'impairments'>;
   readonly findings: FindingBoard;
   readonly now?: () => PosixSeconds;
+  /** The environment that may name a proxy. Default: that of the process. */
+  readonly variables?: EnvironmentVariables;
 }
 
+/** Of the units that name the same addresses. */
 interface Schedule {
-  readonly dueAt: PosixSeconds;
-  readonly failingSince: PosixSeconds | null;
+  readonly reader: CrlReader;
+  askedAt: PosixSeconds;
+  /** The ids of their certificates. */
+  askedAbout: Set<string>;
+  isReading: boolean;
 }
 
 export class RevocationMonitor {
@@ -55,82 +59,103 @@ export class RevocationMonitor {
   readonly #now: () => PosixSeconds;
   readonly #lists: UnitLists;
   readonly #timer = setInterval(() => void this.check(), PERIOD_MS);
-  /** By `nameOf` each unit, like the findings. */
+  readonly #resources: CrlResources;
+  /** By the addresses. */
   readonly #schedules = new Map<string, Schedule>();
+  /** By `nameOf` each unit, like the findings. */
+  readonly #failingSince = new Map<string, PosixSeconds>();
   /** The findings as they stood before any dismissal. */
   readonly #raised = new Map<string, string>();
-  #worker: Worker | null = null;
-  #isChecking = false;
-  #isClosed = false;
+  #isReadingLog = false;
 
   constructor(options: RevocationMonitorOptions) {
     this.#options = options;
     this.#now = options.now ?? (() => Math.floor(Date.now() / 1000));
     this.#lists = new UnitLists(options);
+    this.#resources = new CrlResources(options.config, options.variables ?? process.env);
     for (const { about, data } of options.findings.active(REVOKED)) this.#raised.set(about, data[0] ?? '');
     options.findings.onDismissed((code) => {
       if (code === REVOKED) this.#noteDismissals();
     });
   }
 
-  /** Never rejects. */
+  /** Resolves when the readings that it has begun are over. Never rejects. */
   async check(): Promise<void> {
     const { config, node } = this.#options;
     if (!config.check) this.#endFindings(new Map());
     // The state of an impaired node may be behind.
-    if (!config.check || node.impairments().length > 0 || this.#isChecking) return;
-    this.#isChecking = true;
+    if (!config.check || node.impairments().length > 0 || this.#isReadingLog) return;
+    this.#isReadingLog = true;
     // An index that cannot answer has a finding of its own, and the next check asks again.
     const isRead = await this.#lists.readNewRecords().then(
       () => true,
       () => false,
     );
+    this.#isReadingLog = false;
     if (isRead) await this.#checkUnits();
-    this.#isChecking = false;
+  }
+
+  /** Reads every CRL anew, for SIGHUP. Never rejects. */
+  checkAll(): Promise<void> {
+    for (const schedule of this.#schedules.values()) {
+      schedule.reader.forget();
+      schedule.askedAbout.clear();
+    }
+    return this.check();
   }
 
   close(): void {
-    this.#isClosed = true;
     clearInterval(this.#timer);
-    void this.#worker?.terminate();
+    this.#resources.close();
   }
 
   async #checkUnits(): Promise<void> {
-    const now = this.#now();
-    const units = new Map([...this.#lists.units.values()].map((unit) => [nameOf(unit), unit]));
-    this.#endFindings(units);
-    const due = [...units.values()]
-      .filter((unit) => this.#isWatched(unit) && (this.#schedules.get(nameOf(unit))?.dueAt ?? now) <= now)
-      .sort((a, b) => a.certificate.issuerName.key.localeCompare(b.certificate.issuerName.key));
-    if (due.length === 0 || this.#isClosed) return;
-    const answers = await this.#ask(due, now);
-    for (const [at, unit] of due.entries()) this.#take(unit, answers[at] as CrlAnswer, now);
+    if (this.#resources.isClosed) return;
+    const units = [...this.#lists.units.values()];
+    this.#endFindings(new Map(units.map((unit) => [nameOf(unit), unit])));
+    // The latest units come first, because they are in service.
+    const watched = units.filter((unit) => this.#isWatched(unit)).reverse();
+    const groups = Map.groupBy(watched, ({ addresses }) => JSON.stringify(addresses));
+    await Promise.all([...groups].map(([key, group]) => this.#readIfDue(key, group)));
   }
 
-  async #ask(due: readonly WatchedUnit[], now: PosixSeconds): Promise<readonly CrlAnswer[]> {
-    const units = due.map(({ certificate, list }) => ({ certificate: certificate.der, list }));
-    const workerData: CrlQuestion = { units, config: this.#options.config, now };
+  /** @param units they name the same addresses */
+  async #readIfDue(key: string, units: readonly WatchedUnit[]): Promise<void> {
+    const schedule = this.#schedules.getOrInsertComputed(key, () => ({
+      reader: new CrlReader((units[0] as WatchedUnit).addresses, this.#resources),
+      askedAt: 0,
+      askedAbout: new Set(),
+      isReading: false,
+    }));
+    const now = this.#now();
+    const ids = units.map(({ certificate }) => certificate.id);
+    // The system's clock may have been set back.
+    const isDue =
+      Math.abs(now - schedule.askedAt) >= READ_EVERY_S || ids.some((id) => !schedule.askedAbout.has(id));
+    if (!isDue || schedule.isReading) return;
+    schedule.askedAt = now;
+    schedule.askedAbout = new Set(ids);
+    schedule.isReading = true;
+    const take = (unit: WatchedUnit, answer: CrlAnswer): void => this.#take(unit, answer, now);
     try {
-      this.#worker = new Worker(new URL('./crl-worker.js', import.meta.url), { workerData });
-      const [answers] = (await once(this.#worker, 'message')) as [readonly CrlAnswer[]];
-      return answers;
+      await this.#resources.inTurnOf(units, () => schedule.reader.read(units, now, take));
     } catch (error) {
-      return due.map(() => ({ is: 'unknown', why: messageOf(error) }));
+      for (const unit of units) take(unit, { is: 'unknown', why: messageOf(error) });
     }
+    schedule.isReading = false;
   }
 
   #take(unit: WatchedUnit, answer: CrlAnswer, now: PosixSeconds): void {
+    if (this.#resources.isClosed) return;
     const about = nameOf(unit);
     if (answer.is === 'unknown') {
-      const failingSince = this.#schedules.get(about)?.failingSince ?? now;
-      this.#schedules.set(about, { dueAt: now + RETRY_S, failingSince });
-      if (now - failingSince < UNREAD_DAYS * DAY_S) return;
+      if (now - this.#failingSince.getOrInsert(about, now) < UNREAD_DAYS * DAY_S) return;
       const message = `the CRL of ${describe(unit)} has not been read for ${UNREAD_DAYS} days or more: ${answer.why}`;
       if (this.#openFinding(UNREAD, about)?.message !== message)
         this.#options.findings.notify({ severity: 'warning', code: 'UNIT_CRL_UNREAD', about, message });
       return;
     }
-    this.#schedules.set(about, { dueAt: now + READ_EVERY_S, failingSince: null });
+    this.#failingSince.delete(about);
     this.#end(UNREAD, about);
     if (answer.is === 'revoked') this.#raise(unit, answer.revocation);
     // Only a hold can end. Any other clean CRL is an old one, which a thief may have put in the way.

@@ -7,13 +7,20 @@ import {
   readForeignCertificate,
   type ForeignCertificate,
 } from '#evidence/validity/certificate.js';
+import { parseWebAddress } from '#platform/wire/http/public-file.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { FindRecords } from '#reporting/compliance/gather.js';
 import { recordAs } from '#state-machine/records/index.js';
-import { webAddresses } from './crl-reading.js';
+
+/** The HTTP addresses in a certificate. */
+export interface Addresses {
+  readonly crls: readonly URL[];
+  readonly issuers: readonly URL[];
+}
 
 export interface WatchedUnit {
   readonly certificate: ForeignCertificate;
+  readonly addresses: Addresses;
   /** The DER certificates of the list in which it was last registered. */
   readonly list: readonly Uint8Array[];
   readonly device: string;
@@ -27,9 +34,14 @@ export interface UnitSource {
 }
 
 const RECORDS_AT_ONCE = 1_000;
+/** Real certificates name one or two addresses of each kind. */
+const MAX_ADDRESSES = 4;
+
+const webAddresses = (addresses: readonly string[]): readonly URL[] =>
+  addresses.flatMap((address) => parseWebAddress(address) ?? []).slice(0, MAX_ADDRESSES);
 
 export class UnitLists {
-  /** By the id of each certificate. */
+  /** By the id of each certificate, in the order of their last registration. */
   readonly units = new Map<string, WatchedUnit>();
   readonly #source: UnitSource;
   /** The records before this leaf have been read. */
@@ -62,8 +74,14 @@ export class UnitLists {
     const listed = unitCertificatesIn(body);
     for (const { der } of withoutIssuers(listed)) {
       const certificate = readForeignCertificate(der);
-      if (certificate === null || webAddresses(crlAddresses(certificate)).length === 0) continue;
-      this.units.set(certificate.id, { certificate, list: listed.map((one) => one.der), device });
+      if (certificate === null) continue;
+      const addresses = {
+        crls: webAddresses(crlAddresses(certificate)),
+        issuers: webAddresses(certificate.issuerAddresses),
+      };
+      if (addresses.crls.length === 0) continue;
+      this.units.delete(certificate.id);
+      this.units.set(certificate.id, { certificate, addresses, list: listed.map((one) => one.der), device });
     }
   }
 

@@ -2,22 +2,28 @@
 
 export class Turns {
   readonly #waiting = new Set<() => void>();
-  #free: number;
+  readonly #atOnce: number;
+  #running = 0;
 
   constructor(atOnce: number) {
-    this.#free = atOnce;
+    this.#atOnce = atOnce;
+  }
+
+  /** How many run or wait. */
+  get load(): number {
+    return this.#running + this.#waiting.size;
   }
 
   /** @param signal ends the wait for a turn, with its reason. Work that has begun must heed the signal itself */
   async run<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {
     signal.throwIfAborted();
-    if (this.#free > 0) this.#free--;
+    if (this.#running < this.#atOnce) this.#running++;
     else await this.#waitForTurn(signal);
     try {
       return await work();
     } finally {
       const [next] = this.#waiting;
-      if (next === undefined) this.#free++;
+      if (next === undefined) this.#running--;
       else next();
     }
   }

@@ -44,6 +44,8 @@ test('a node finds the revocation of a unit by itself, and the command in its fi
   const statusText = async (): Promise<string> => JSON.stringify(jsonOf(await cluster.statusOf('tokyo')));
   await until('the finding', async () => (await statusText()).includes('UNIT_REVOKED'), 200_000);
   t.deepEqual(server.requests, ['GET /ca.crl']);
+  cluster.process('tokyo').signal('SIGHUP');
+  await until('a request after the reload', () => Promise.resolve(server.requests.length === 2), 200_000);
   const metrics = await fetch(`http://127.0.0.1:${cluster.ports.get('tokyo')?.metrics}/metrics`);
   t.regex(await metrics.text(), /^taa_node_findings{code="UNIT_REVOKED",level="problem"} 1$/m);
 

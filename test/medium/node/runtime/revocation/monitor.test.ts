@@ -1,7 +1,10 @@
 /** Tests that a node fetches and checks the CRLs of the registered units. OpenSSL is the CA, and the CA's web server is on loopback. */
 
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import type { ServerResponse } from 'node:http';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { DAY_S } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -12,12 +15,13 @@ import { directoryFor } from '../../../../support/directory-for.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 import { startCaServer } from '../../../../support/evidence/ca-server.js';
 import { date, Holder, UNIT } from '../../../../support/evidence/openssl-ca.js';
+import { httpServer, listen } from '../../../../support/node/runtime/delivery/http-servers.js';
 import { opensslTest as test } from '../../../../support/openssl.js';
 
 const START = date('2030-01-01');
 const UNIT_ENDS = date('2031-01-01');
 
-async function scene(t: ExecutionContext, settings: Partial<RevocationConfig> = {}) {
+async function scene(t: ExecutionContext, settings: Partial<RevocationConfig> = {}, variables = {}) {
   const server = await startCaServer(t);
   const ca = new Holder('CA');
   const addresses = [
@@ -43,6 +47,7 @@ async function scene(t: ExecutionContext, settings: Partial<RevocationConfig> = 
       body: async (hash) => ({ bytes: (await tsa.log().body(hash)).body }),
       findings,
       now: () => now,
+      variables,
     });
     t.teardown(() => monitor.close());
     /** @returns the codes that stand after that time */
@@ -51,7 +56,7 @@ async function scene(t: ExecutionContext, settings: Partial<RevocationConfig> = 
       await monitor.check();
       return findings.shown.map(({ subject }) => subject);
     };
-    return { findings, after };
+    return { findings, monitor, after };
   };
   /** @param reason null for a clean CRL */
   const publish = (reason: string | null | undefined): void => {
@@ -63,15 +68,15 @@ async function scene(t: ExecutionContext, settings: Partial<RevocationConfig> = 
 }
 
 for (const reason of ['keyCompromise', undefined])
-  test(`a removed unit that is revoked for ${reason ?? 'no reason'} raises a finding within a day, until its theft is reported`, async (t) => {
+  test(`a removed unit that is revoked for ${reason ?? 'no reason'} raises a finding within an hour, until its theft is reported`, async (t) => {
     const { server, tsa, unit, publish, remove, after, findings, start } = await scene(t);
     publish(null);
     t.deepEqual(await after(0), []);
     remove();
     publish(reason);
     t.deepEqual(await after(60), []);
-    t.deepEqual(server.requests, ['GET /ca.cer', 'GET /ca.crl']);
-    t.deepEqual(await after(DAY_S - 120), ['UNIT_REVOKED']);
+    t.deepEqual(server.requests, ['GET /ca.crl', 'GET /ca.cer']);
+    t.deepEqual(await after(3_600 - 60), ['UNIT_REVOKED']);
     t.regex(findings.shown[0]?.message ?? '', /taactl key compromise [\da-f]{16} --reason TEXT/);
     publish(null);
     const restarted = start();
@@ -145,4 +150,112 @@ test('a node asks no private address by default, nothing if it is switched off, 
   t.deepEqual(await start({ check: false, privateAddresses: true }).after(DAY_S), []);
   t.deepEqual(await start({ privateAddresses: true }).after(UNIT_ENDS - START), []);
   t.deepEqual(server.requests, []);
+});
+
+const namingCrl = (address: string) => ({ extensions: [...UNIT, `crlDistributionPoints=URI:${address}`] });
+
+const theftOf = (ca: Holder, unit: Holder, others = 0): Uint8Array =>
+  ca.crl({
+    from: START,
+    until: UNIT_ENDS,
+    revoked: [{ holder: unit, at: START, reason: 'keyCompromise' }],
+    others,
+  });
+
+for (const [header, condition, value] of [
+  ['etag', 'if-none-match', '"first"'],
+  ['last-modified', 'if-modified-since', 'Tue, 01 Jan 2030 00:00:00 GMT'],
+] as const)
+  test(`two units cost one request an hour, by ${header}, and a false "not modified" lasts less than a day`, async (t) => {
+    const { ca, tsa, after } = await scene(t);
+    let crl = ca.crl({ from: START, until: UNIT_ENDS });
+    const statuses: number[] = [];
+    const { origin } = await listen(t, undefined, ({ headers }, response) => {
+      const status = headers[condition] === value ? 304 : 200;
+      statuses.push(status);
+      response.writeHead(status, { [header]: value }).end(crl);
+    });
+    const first = ca.issueUnit('First', namingCrl(origin));
+    tsa.units([first.certificate, ca.issueUnit('Second', namingCrl(origin)).certificate, ca.certificate]);
+    for (const seconds of [0, 3_599, 1, 3_600]) await after(seconds);
+    t.deepEqual(statuses, [200, 304, 304]);
+    crl = theftOf(ca, first);
+    t.deepEqual(await after(DAY_S - 3 * 3_600), ['UNIT_REVOKED']);
+  });
+
+test('a new unit of a known CA, and a reload, do not wait for the hour', async (t) => {
+  const { ca, tsa, monitor, findings, after } = await scene(t);
+  let crl: Uint8Array = new Uint8Array(0);
+  const { origin } = await listen(t, undefined, ({ headers }, response) => {
+    response.writeHead('if-none-match' in headers ? 304 : 200, { etag: '"same"' }).end(crl);
+  });
+  const first = ca.issueUnit('First', namingCrl(origin));
+  const second = ca.issueUnit('Second', namingCrl(origin));
+  crl = theftOf(ca, second);
+  tsa.units([first.certificate, ca.certificate]);
+  t.deepEqual(await after(0), []);
+  tsa.units([second.certificate, ca.certificate]);
+  t.deepEqual(await after(30), ['UNIT_REVOKED']);
+  crl = theftOf(ca, first);
+  await monitor.checkAll();
+  t.is(findings.active('UNIT_REVOKED').length, 2);
+});
+
+test('a node asks the proxy in http_proxy', async (t) => {
+  const proxy = await httpServer(t, () => [502]);
+  const { server, after } = await scene(t, {}, { http_proxy: proxy.origin });
+  await after(0);
+  t.is(proxy.requests[0]?.url, `${server.address}/ca.crl`);
+  t.deepEqual(server.requests, []);
+});
+
+test('a silent address delays no alarm: neither of another unit, nor of a later check, nor from an earlier address', async (t) => {
+  const { server, ca, tsa, publish, findings, monitor, after } = await scene(t);
+  const held: ServerResponse[] = [];
+  const silent = await listen(t, undefined, (_request, response) => held.push(response));
+  const slow = ca.issueUnit('Slow', namingCrl(`${server.address}/slow.crl,URI:${silent.origin}`));
+  server.files.set('/slow.crl', theftOf(ca, slow));
+  tsa.units([slow.certificate, ca.certificate]);
+  publish(null);
+  const first = monitor.check();
+  await once(silent.server, 'request');
+  t.is(findings.active('UNIT_REVOKED').length, 1);
+  publish('keyCompromise');
+  // The other unit's first reading may not be over yet.
+  while (findings.active('UNIT_REVOKED').length < 2) await Promise.all([after(3_600), delay(100)]);
+  t.deepEqual(
+    held.map(({ closed }) => closed),
+    [false],
+  );
+  monitor.close();
+  await first;
+});
+
+test('a hold at one address yields only to a later CRL at another', async (t) => {
+  const { server, ca, tsa, after } = await scene(t);
+  const unit = ca.issueUnit('Held', namingCrl(`${server.address}/a.crl,URI:${server.address}/b.crl`));
+  tsa.units([unit.certificate, ca.certificate]);
+  const revoked = [{ holder: unit, at: START, reason: 'holdInstruction,holdInstructionReject' }];
+  server.files.set('/a.crl', ca.crl({ from: START, until: UNIT_ENDS, revoked }));
+  server.files.set('/b.crl', ca.crl({ from: START - 1, until: UNIT_ENDS }));
+  t.deepEqual(await after(0), ['UNIT_REVOKED']);
+  server.files.set('/b.crl', ca.crl({ from: START + 1, until: UNIT_ENDS }));
+  t.deepEqual(await after(3_600), []);
+});
+
+test('a CRL of more than a megabyte is read', async (t) => {
+  const { server, ca, unit, after } = await scene(t);
+  const crl = theftOf(ca, unit, 30_000);
+  t.true(crl.length > 1_000_000);
+  server.files.set('/ca.crl', crl);
+  t.deepEqual(await after(0), ['UNIT_REVOKED']);
+});
+
+test("a node reads at most 256 kB at the address of a unit's issuer", async (t) => {
+  const { server, ca, publish, findings, after } = await scene(t);
+  publish('keyCompromise');
+  server.files.set('/ca.cer', Buffer.from(ca.pem.padEnd(256_001, '\n')));
+  await after(0);
+  t.deepEqual(await after(7 * DAY_S), ['UNIT_CRL_UNREAD']);
+  t.regex(findings.shown[0]?.message ?? '', /ca\.cer: the file is larger than 256000 bytes/);
 });
