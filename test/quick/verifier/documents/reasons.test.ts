@@ -61,10 +61,12 @@ test('a new confirmed token says when to check again, and what its answer can be
   });
 });
 
-/** The first and the last cell of each row of the guide's table of answers. */
-function exitCodesInGuide(language: Language): ReadonlyMap<string | undefined, string | undefined> {
-  const path = join(findPackageRoot(), 'docs', language === 'en' ? 'guides' : 'ja', 'audit/documents.md');
-  const [, section = ''] = readFileSync(path, 'utf8').split(/^## (?:Answers|判定)\n/m);
+/** The first and the last cell of each row of the manual's table of answers. */
+function exitCodesInManual(language: Language): ReadonlyMap<string | undefined, string | undefined> {
+  const path = join(findPackageRoot(), 'docs', language === 'en' ? 'reference' : 'ja', 'answers.md');
+  const [, section = ''] = readFileSync(path, 'utf8').split(
+    /^## (?:Answers of taactl check|taactl check の判定)\n/m,
+  );
   const [table = ''] = /^(?:\|.*\n)+/m.exec(section) ?? [];
   const rows = table.trim().split('\n').slice(2);
   const cells = rows.map((row) => row.slice(2, -2).split(' | '));
@@ -74,12 +76,12 @@ function exitCodesInGuide(language: Language): ReadonlyMap<string | undefined, s
 const exitCodes = { yes: '0', provisional: '0', unaudited: '0', incomplete: '6', altered: '4' } as const;
 
 for (const language of languages)
-  test(`one table of the guide has every answer that check can print in ${language}, with its exit code`, (t) => {
-    const inGuide = exitCodesInGuide(language);
+  test(`one table of the manual has every answer that check can print in ${language}, with its exit code`, (t) => {
+    const inManual = exitCodesInManual(language);
     const words = [...Object.values(headwords), ...Object.values(integrityWords)];
-    t.deepEqual([...inGuide.keys()].sort(), [...new Set(words.map(([, word]) => word[language]))].sort());
+    t.deepEqual([...inManual.keys()].sort(), [...new Set(words.map(([, word]) => word[language]))].sort());
     for (const [answer, [, word]] of Object.entries(headwords)) {
       const besideGoodDocument = overallResult({ yes: 1, [answer as RowAnswer]: 1 });
-      t.is(inGuide.get(word[language]), exitCodes[besideGoodDocument], answer);
+      t.is(inManual.get(word[language]), exitCodes[besideGoodDocument], answer);
     }
   });
