@@ -7,6 +7,7 @@ import { max } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { publishedBy } from '#evidence/coverage/judge.js';
+import type { ReasonCode } from '#evidence/reasons/reason.js';
 import { addTo, isTokenName, PROOF_EXTENSION, unnumberedPath, withoutExtension } from '../documents/names.js';
 import type { CheckRecord, RefusedEvidence } from '../documents/record.js';
 import {
@@ -43,22 +44,39 @@ export type FileProblem =
   /** A file does not verify, but every document has its Yes without that file. */
   | 'evidenceNotNeeded';
 
+/** Why a step is needed, where the step alone does not say what to do. Equally urgent steps are given in this order. */
+const stepCauses = [
+  /** The reader has demanded an outside date, and the stamp has none under the reader's roots. */
+  'outsideDate',
+  /** The stamp lacks the certificate of its TSA. */
+  'tsaCertificate',
+  /** No evidence knows the TSA, and its certificate leads to none of the reader's roots. */
+  'otherRoot',
+  /** No evidence knows the TSA, and the reader has given no roots. */
+  'unknownTsa',
+  /** The stamp is in doubt, unless an hourly list has its record. */
+  'doubtWithoutRecord',
+  'other',
+  /** The stamp file does not match the document. The reader may have taken the wrong one. */
+  'stampFile',
+  /** The TSA's evidence file will cover the stamp only later. */
+  'publication',
+  /** The document matches its stamp, so the sender has no other original to give. */
+  'date',
+  /** What is missing is the CRL of a CA, and no evidence of a TAA. */
+  'crl',
+] as const;
+export type StepCause = (typeof stepCauses)[number];
+
 export interface StepAdvice {
   readonly step: Exclude<NextStep, 'none'>;
+  readonly cause: StepCause;
   readonly askAgainAt: TaiNs | null;
   /** From when on the TSA's evidence file covers the stamps; null if that time has passed. A proof file can be had earlier. */
   readonly publishedAt: TaiNs | null;
   readonly missingLists: readonly string[];
-  /** What is missing is the CRL of a CA, and no evidence of a TAA. */
-  readonly needsCrl?: true;
-  /** The documents match their stamps, so the sender has no other original to give. */
-  readonly isIntact?: true;
-  /** The stamp files that do not match the documents. The reader may have taken the wrong ones. */
+  /** The stamp files that do not match the documents. */
   readonly unmatchedStampFiles?: readonly string[];
-  /** The reader has demanded an outside date, and the stamps have none under the reader's roots. */
-  readonly lacksOutsideDate?: boolean;
-  /** The evidence knows none of the documents' TSAs. */
-  readonly isTsaUnknown?: boolean;
 }
 
 export type Advice = { readonly files: readonly string[] } & ({ readonly problem: FileProblem } | StepAdvice);
@@ -148,67 +166,49 @@ function problemOfEvidence({ isPartlyUsed, isUnreadable }: RefusedEvidence): Fil
   return isUnreadable === true ? 'evidenceUnreadable' : 'evidenceForeign';
 }
 
-const needsCrl = ({ reasonCodes, next }: DocumentResult): boolean =>
-  (next === 'wait' || next === 'fetchEvidence') &&
-  (reasonCodes.includes('ADD_CRL') || reasonCodes.includes('ADD_CRL_AFTER'));
-
-const lacksOnlyDate = (document: DocumentResult): boolean =>
-  document.next === 'askSender' && isMatching(document.integrity) && !lacksOutsideDate(document);
-
-/** A PDF holds its stamp, so it must not share the step of a document whose stamp file may be the wrong one. */
-const failsItsStampFile = (document: DocumentResult): boolean =>
-  document.next === 'askSender' && unmatchedStampFiles(document).length > 0;
-
-const lacksOutsideDate = ({ answer, reasonCodes }: DocumentResult): boolean =>
-  answer === 'notShown' &&
-  (reasonCodes.includes('NO_OUTSIDE_DATE') || reasonCodes.includes('OUTSIDE_DATE_REFUSED'));
-
-const awaitsPublication = ({ next, time }: DocumentResult, now: TaiNs): boolean =>
-  (next === 'fetchEvidence' || next === 'fetchLists') &&
-  time !== null &&
-  pendingPublication(time, now) !== null;
-
-/** In the order in which equally urgent steps are given. */
-const stepCauses = ['outsideDate', 'other', 'stampFile', 'publication'] as const;
-type StepCause = (typeof stepCauses)[number];
-
 /** Documents share a step only if it has the same cause. For example, an old stamp need not wait for the evidence of a new one. */
 function causeOfStep(document: DocumentResult, now: TaiNs): StepCause {
-  if (failsItsStampFile(document)) return 'stampFile';
-  if (lacksOutsideDate(document)) return 'outsideDate';
-  return awaitsPublication(document, now) ? 'publication' : 'other';
+  const { answer, next, time, integrity, reasonCodes } = document;
+  const has = (...codes: readonly ReasonCode[]): boolean => codes.some((code) => reasonCodes.includes(code));
+  if ((next === 'wait' || next === 'fetchEvidence') && has('ADD_CRL', 'ADD_CRL_AFTER')) return 'crl';
+  if (answer === 'notShown' && has('NO_OUTSIDE_DATE', 'OUTSIDE_DATE_REFUSED')) return 'outsideDate';
+  if (answer === 'noEvidence' && has('TSA_CERTIFICATE_MISSING')) return 'tsaCertificate';
+  if (answer === 'noEvidence' && has('NO_TRUSTED_ROOT')) return 'otherRoot';
+  if (answer === 'noEvidence' && next === 'askForProof') return 'unknownTsa';
+  if (next === 'askSender' && isMatching(integrity)) return 'date';
+  // A PDF holds its stamp, so it must not share the step of a document whose stamp file may be the wrong one.
+  if (next === 'askSender' && unmatchedStampFiles(document).length > 0) return 'stampFile';
+  const needsPublished = next === 'fetchEvidence' || next === 'fetchLists';
+  if (needsPublished && time !== null && pendingPublication(time, now) !== null) return 'publication';
+  return answer === 'inDoubt' && next === 'fetchLists' ? 'doubtWithoutRecord' : 'other';
 }
 
 export function stepsFor(documents: readonly DocumentResult[], now: TaiNs): readonly Advice[] {
-  const others = documents.filter((one) => !needsCrl(one) && !lacksOnlyDate(one));
-  const withCause = (cause: StepCause) => others.filter((one) => causeOfStep(one, now) === cause);
-  const ofDates = listSteps(documents.filter(lacksOnlyDate), now);
-  const ofCrls = listSteps(documents.filter(needsCrl), now);
-  const ofTaas = [
-    ...stepCauses.flatMap((cause) => listSteps(withCause(cause), now)),
-    ...ofDates.map((step) => ({ ...step, isIntact: true as const })),
-  ];
-  return [
-    ...ofTaas.toSorted((a, b) => mostUrgentFirst(a.step, b.step)),
-    ...ofCrls.map((step) => ({ ...step, publishedAt: null, needsCrl: true as const })),
-  ];
+  const byCause = new Map<StepCause, DocumentResult[]>();
+  for (const document of documents) addTo(byCause, causeOfStep(document, now), document);
+  return stepCauses
+    .flatMap((cause) => listSteps(byCause.get(cause) ?? [], cause, now))
+    .sort((a, b) => mostUrgentFirst(a.step, b.step));
 }
 
-function listSteps(documents: readonly DocumentResult[], now: TaiNs): readonly (Advice & StepAdvice)[] {
+function listSteps(
+  documents: readonly DocumentResult[],
+  cause: StepCause,
+  now: TaiNs,
+): readonly (Advice & StepAdvice)[] {
   const steps = [...new Set(documents.map(({ next }) => next))].filter((next) => next !== 'none');
-  return steps.sort(mostUrgentFirst).map((step) => {
+  return steps.map((step) => {
     const own = documents.filter(({ next }) => next === step);
     const dates = own.flatMap(({ askAgainAt }) => askAgainAt ?? []);
     const times = own.flatMap(({ time }) => time ?? []);
     return {
       files: own.map(({ file }) => file),
       step,
+      cause,
       askAgainAt: dates.length === 0 ? null : dates.reduce(max),
       publishedAt: times.length === 0 ? null : pendingPublication(times.reduce(max), now),
       missingLists: collectMissingLists(own.flatMap(({ rows }) => rows)),
       unmatchedStampFiles: own.flatMap(unmatchedStampFiles),
-      lacksOutsideDate: own.every(lacksOutsideDate),
-      isTsaUnknown: own.every(({ answer }) => answer === 'noEvidence'),
     };
   });
 }

@@ -17,7 +17,7 @@ import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { closingLines } from '#evidence/messages/details/closing.js';
 import { timeText } from '../documents/output/table.js';
 import { reportTitle } from '../documents/output/report/check-report.js';
-import type { Banner } from './banner/banner.js';
+import { aboutFiles, type Banner } from './banner/banner.js';
 import { fingerprintLabel } from './page-messages.js';
 
 export const checkWords = {
@@ -63,9 +63,11 @@ export const checkWords = {
     'TAA の時刻監査がない TSA のルート証明書（任意）',
   ),
   rootsHint: bilingual(
-    'Choose root certificates that you trust, not the sender’s. A stamp under them can be “Valid, clock not audited”. Add the CAs’ current revocation lists (.crl) with your documents.',
-    '提供者から受け取ったものではなく、自分が信頼するルート証明書を選択します。その配下のタイムスタンプは「有効（時刻監査なし）」と判定できます。認証局の最新の失効リスト（.crl）は、文書と一緒に追加してください。',
+    'Get each root certificate from its certificate authority (CA), and never from the sender. A stamp under such a root can be “Valid, clock not audited”. Add other certificates and the CAs’ current revocation lists (.crl) with your documents.',
+    'ルート証明書は、文書の提供者からではなく、必ず認証局（CA）から入手してください。その配下のタイムスタンプは「有効（時刻監査なし）」と判定できます。ほかの証明書と認証局の最新の失効リスト（.crl）は、文書と一緒に追加してください。',
   ),
+  chooseRoots: bilingual('Choose roots', 'ルート証明書を選択'),
+  dropRoots: bilingual('or drop them here.', 'またはここにドロップ'),
   outside: bilingual('Demand an outside date (optional)', '外部による日付の証明を要求（任意）'),
   outsideHint: bilingual(
     'Choose the root certificates of the TAA’s outside time-stamping services, not those of the documents’ TSA. A Yes then needs their time-stamp within two days.',
@@ -136,6 +138,20 @@ export const headlines = {
     ),
   },
 } as const satisfies Record<string, Banner>;
+
+/** @param files those of a choice of roots that are no certificates */
+export const refusedRootsHeadline = (files: readonly string[]): Banner => ({
+  tone: 'doubt',
+  title: bilingual('No root was added', 'ルート証明書を追加できませんでした'),
+  lead: aboutFiles(
+    files,
+    bilingual(
+      'This field takes only files of certificates, in PEM or DER. Choose the roots alone, and add documents and revocation lists with “Choose files”.',
+      'この欄に指定できるのは、証明書のファイル（PEM または DER）だけです。ルート証明書だけを選択し直し、文書や失効リストは「ファイルを選択」から追加してください。',
+    ),
+  ),
+  action: { is: 'checkAgain' },
+});
 
 export const fetchingHeadline: Banner = {
   tone: 'plain',

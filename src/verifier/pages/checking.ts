@@ -1,18 +1,20 @@
 /** Checks the documents that a visitor gave to the verification page, against the evidence that was given with them or is built into the page. */
 
 import { nodeVerifier } from '#base/crypto.js';
-import type { TaiNs } from '#base/time/types.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import type { PoolOptions } from '#evidence/proof/pool.js';
 import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
-import { isSelfIssued } from '#evidence/validity/certificate.js';
-import type { CheckOptions } from '../documents/check.js';
+import { isSelfIssued, type ForeignCertificate } from '#evidence/validity/certificate.js';
+import type { ValidationData } from '#evidence/validity/validation-data.js';
+import type { CheckedDocument, CheckOptions } from '../documents/check.js';
 import type { TaaEvidence } from '../documents/combine-taas.js';
 import { findStampsInFolder } from '../documents/folder-stamps.js';
 import { openFolder, type Folder } from '../documents/folder.js';
-import { isStamp } from '../documents/stamp.js';
+import { isStamp, type FoundStamp } from '../documents/stamp.js';
 import { isGenesisName, systemFolderAround } from '../documents/names.js';
 import { trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
 import type { IsUnfetched } from '../documents/unfetched.js';
@@ -22,6 +24,7 @@ import { readValidationFiles } from '../examination/validation-files.js';
 import type { PageFile } from './given-files.js';
 import { genesesIn, type BuiltIn } from './outcome.js';
 import { foreignGeneses, type TrustedGenesis } from './trust.js';
+import { findUncountedCrls, type UncountedCrl } from './uncounted-crls.js';
 import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
 
 export interface OpenedPage {
@@ -63,8 +66,9 @@ export interface PageCheck
 }
 
 export interface PageRecord extends CheckRecord {
-  /** The files with a root certificate that lie among the documents, where it is not trusted, although a stamp may need it. */
+  /** The files with a root certificate that lie among the documents, where it is not trusted. */
   readonly looseRoots?: readonly string[];
+  readonly uncountedCrls?: readonly UncountedCrl[];
 }
 
 export interface CheckedOnPage {
@@ -124,29 +128,52 @@ export async function checkOnPage({
     isUnfetched,
     findTokens: (sorted) => tokensByExamining(sorted, options.onProgress),
   });
-  const record = await recordExamination(examination, {
+  const stamps: FoundStamp[] = [];
+  async function* documents(): AsyncGenerator<CheckedDocument, void> {
+    for await (const document of examination.documents) {
+      stamps.push(...document.stamps);
+      yield document;
+    }
+  }
+  const circumstances = {
     ...options,
     geneses: trusted.map((one) => trustedTaa(one, true)),
     skippedFolders: [...skippedFolders],
     demandsOutsideDate: outsideDateRoots !== undefined,
     demandsConfirmed: options.confirmed === true,
-  });
+  };
+  const record = await recordExamination(examination, circumstances, documents());
+  const caFiles = await readCaFiles(record, examination.folder);
+  const seconds = Number(posixNsFromTai(now, builtinLeapTable) / NS_PER_S);
   return {
-    record: { ...record, looseRoots: await findLooseRoots(record, files) },
+    record: {
+      ...record,
+      looseRoots: findLooseRoots(caFiles, options.roots ?? []),
+      uncountedCrls: findUncountedCrls(caFiles, options.roots ?? [], stamps, seconds),
+    },
     further: examination.summaries,
     unfoundLists: [...evidence.unfoundLists].sort(),
     tokens: [...tokens],
   };
 }
 
-async function findLooseRoots(record: CheckRecord, files: readonly PageFile[]): Promise<readonly string[]> {
-  if (record.roots !== undefined || !record.documents.some(({ answer }) => answer === 'noEvidence'))
-    return [];
+/** The certificates and revocation data that lie among the documents, by the names of their files. */
+async function readCaFiles(
+  record: CheckRecord,
+  folder: Folder,
+): Promise<ReadonlyMap<string, ValidationData>> {
   const names = new Set(record.renamedEvidence);
-  const { found } = await readValidationFiles(files.filter(({ name }) => names.has(name)));
-  return [...found]
-    .filter(([, { certificates }]) => certificates.some(isSelfIssued))
-    .map(([{ name }]) => name);
+  const { found } = await readValidationFiles(folder.files.filter(({ name }) => names.has(name)));
+  return new Map([...found].map(([{ name }, data]) => [name, data]));
+}
+
+function findLooseRoots(
+  caFiles: ReadonlyMap<string, ValidationData>,
+  roots: readonly ForeignCertificate[],
+): readonly string[] {
+  const trusted = new Set(roots.map(({ id }) => id));
+  const isLooseRoot = (one: ForeignCertificate): boolean => isSelfIssued(one) && !trusted.has(one.id);
+  return [...caFiles].filter(([, { certificates }]) => certificates.some(isLooseRoot)).map(([name]) => name);
 }
 
 /** The page's files remember what is found in them, so the documents that are examined ahead here are not examined again. */

@@ -25,8 +25,8 @@ const curves = new Map<string, typeof p256>([
   ['1.3.132.0.35', p521],
 ]);
 
-/** The limits of OpenSSL: a larger modulus, or a large one with a long exponent, would keep a verifier busy. */
-const RSA_BITS = { most: 16_384, small: 3_072, exponent: 64 } as const;
+/** Besides `least`, the limits of OpenSSL: a larger modulus, or a large one with a long exponent, would keep a verifier busy. */
+const RSA_BITS = { least: 2_048, most: 16_384, small: 3_072, exponent: 64 } as const;
 
 export const sha256: typeof OfNode.sha256 = (data) => sha2.sha256(data);
 
@@ -61,25 +61,32 @@ export const isTokenSigned: typeof OfNode.isTokenSigned = (name, spki, message, 
     const signed = [message, signature] as const;
     if (pssSaltBytes !== undefined) return key.type === 'rsa' && isPssSigned(key, name, pssSaltBytes, signed);
     return key.type === 'rsa'
-      ? isRsaSigned(key, 2048, name, signed)
+      ? isRsaSigned(key, name, signed)
       : key.type === 'ec' && isEcdsaSigned(key, name, signed);
   });
 
 export const holdsDigestInfo: typeof OfNode.holdsDigestInfo = (spki, digestInfo, signature) =>
-  withKey(spki, (key) => key.type === 'rsa' && isPaddingOf(digestInfo, rsaBlock(key, 2048, signature)));
+  withKey(spki, (key) => key.type === 'rsa' && isPaddingOf(digestInfo, rsaBlock(key, signature)));
 
+/**
+ * A check asks about a token's signature both here and by `isTokenSigned`. So this only looks at the kind of
+ * the key, and leaves the costly part to `isTokenSigned`, which remembers the result.
+ */
 export const nodeVerifier: OfNode.SignatureVerifier = {
   verify: (algorithm, spki, ...signed) =>
-    isSignedOnce(algorithm, spki, signed, (key) => {
+    withKey(spki, (key) => {
       switch (algorithm) {
         case 'ed25519':
-          return key.type === 'ed25519' && isEd25519Signed(key.point, signed);
+          return (
+            key.type === 'ed25519' &&
+            isSignedOnce(algorithm, spki, signed, () => isEd25519Signed(key.point, signed))
+          );
         case 'rsa-pkcs1-sha256':
-          return key.type === 'rsa' && isRsaSigned(key, 3072, 'sha256', signed);
+          return key.type === 'rsa' && bitsOf(key) >= 3072 && isTokenSigned('sha256', spki, ...signed);
         case 'ecdsa-p256-sha256':
-          return key.type === 'ec' && key.curve === p256 && isEcdsaSigned(key, 'sha256', signed);
+          return key.type === 'ec' && key.curve === p256 && isTokenSigned('sha256', spki, ...signed);
         case 'ecdsa-p384-sha384':
-          return key.type === 'ec' && key.curve === p384 && isEcdsaSigned(key, 'sha384', signed);
+          return key.type === 'ec' && key.curve === p384 && isTokenSigned('sha384', spki, ...signed);
       }
     }),
 };
@@ -140,28 +147,22 @@ const isEcdsaSigned = (
 ): boolean =>
   curve.verify(signature, tokenDigest(hash, message), point, { format: 'der', prehash: false, lowS: false });
 
+const bitsOf = ({ modulus }: RsaKey): number => modulus.toString(2).length;
+
 /** RFC 8017, 5.2.2: the block that was signed, as long as the modulus. Null if the key or the signature is out of range. */
-function rsaBlock(
-  { modulus, exponent }: RsaKey,
-  leastBits: number,
-  signature: Uint8Array,
-): Uint8Array | null {
-  const bits = modulus.toString(2).length;
+function rsaBlock(key: RsaKey, signature: Uint8Array): Uint8Array | null {
+  const { modulus, exponent } = key;
+  const bits = bitsOf(key);
   const length = Math.ceil(bits / 8);
   const exponentBelow = bits > RSA_BITS.small ? 1n << BigInt(RSA_BITS.exponent) : modulus;
-  if (bits < leastBits || bits > RSA_BITS.most || exponent >= exponentBelow) return null;
+  if (bits < RSA_BITS.least || bits > RSA_BITS.most || exponent >= exponentBelow) return null;
   if (signature.length !== length || bytesToNumberBE(signature) >= modulus) return null;
   return numberToBytesBE(pow(bytesToNumberBE(signature), exponent, modulus), length);
 }
 
-function isRsaSigned(
-  key: RsaKey,
-  leastBits: number,
-  hash: OfNode.TokenHash,
-  [message, signature]: Signed,
-): boolean {
+function isRsaSigned(key: RsaKey, hash: OfNode.TokenHash, [message, signature]: Signed): boolean {
   const digestInfo = sequence(sequence(oid(oids[hash]), derNull()), octetString(tokenDigest(hash, message)));
-  return isPaddingOf(digestInfo, rsaBlock(key, leastBits, signature));
+  return isPaddingOf(digestInfo, rsaBlock(key, signature));
 }
 
 /** RFC 8017, 8.2.2: the expected block is made and compared whole. Nothing of the signature is parsed, so nothing can hide in it. */
@@ -178,10 +179,10 @@ function isPssSigned(
   saltBytes: number,
   [message, signature]: Signed,
 ): boolean {
-  const block = rsaBlock(key, 2048, signature);
+  const block = rsaBlock(key, signature);
   if (block === null) return false;
   const digest = tokenDigest(hash, message);
-  const bits = key.modulus.toString(2).length - 1;
+  const bits = bitsOf(key) - 1;
   const dataBytes = Math.ceil(bits / 8) - digest.length - 1;
   if (saltBytes >= dataBytes) return false;
   const mask = mgf1(hash, block.subarray(-digest.length - 1, -1), dataBytes);

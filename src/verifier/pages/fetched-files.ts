@@ -45,16 +45,21 @@ export interface FailedFetch {
 }
 
 /** What the button would fetch. The evidence files come first, because only they tell which lists are needed. */
-export type Offer = { readonly of: 'evidence' | 'lists'; readonly lists: readonly string[] } &
-  /**
-   * `unpublished`: the server has given none of the lists, with these HTTP statuses. `onDisk`: the page was saved, and has no server to ask.
-   * `outdated`: the server has given everything, but with a warning that newer evidence may exist.
-   */
-  (
-    | { readonly state: 'new' | 'onDisk' | 'outdated' }
-    | { readonly state: 'unpublished'; readonly statuses: readonly number[] }
-    | { readonly state: 'failed'; readonly failure: FailedFetch }
-  );
+export type Offer = OfferState & {
+  readonly wanted: Wanted;
+  readonly of: 'evidence' | 'lists';
+  readonly lists: readonly string[];
+};
+
+type OfferState =
+  | { readonly state: 'new' }
+  /** The page was saved, and has no server to ask. */
+  | { readonly state: 'onDisk' }
+  /** The server has given everything. It may have published a doubt since. */
+  | { readonly state: 'fetched' }
+  /** The server has given none of the lists, with these HTTP statuses. */
+  | { readonly state: 'unpublished'; readonly statuses: readonly number[] }
+  | { readonly state: 'failed'; readonly failure: FailedFetch };
 
 export class FetchedFiles {
   readonly #taa: VerifiedGenesis;
@@ -102,17 +107,13 @@ export class FetchedFiles {
   /** Makes no request. @param unfoundLists those that could change an answer @returns null if there is nothing to fetch */
   offerFor(wanted: Wanted, unfoundLists: readonly string[], now: TaiNs): Offer | null {
     const lists = unfoundLists.filter((name) => this.#isListOfFolder(name));
-    const evidence = this.#evidenceNamesFor(wanted).filter((name) => this.#isDue(name, now));
-    const of = evidence.length > 0 ? 'evidence' : 'lists';
-    const names = evidence.length > 0 ? evidence : lists;
-    if (names.length === 0)
-      return this.warningsFor(wanted).length > 0 ? { of: 'evidence', lists, state: 'outdated' } : null;
-    if (this.#address.startsWith('file:')) return of === 'lists' ? { of, lists, state: 'onDisk' } : null;
-    const failure = this.#failureAmong(names);
-    if (failure !== undefined) return { of, lists, state: 'failed', failure };
-    if (!names.every((name) => this.#absent.has(name))) return { of, lists, state: 'new' };
-    const statuses = new Set(names.map((name) => this.#absent.get(name)));
-    return { of, lists, state: 'unpublished', statuses: [...statuses].filter((one) => one !== undefined) };
+    const evidence = this.#evidenceNamesFor(wanted);
+    const due = evidence.filter((name) => this.#isDue(name, now));
+    const isOnDisk = this.#address.startsWith('file:');
+    if (due.length > 0) return isOnDisk ? null : { wanted, of: 'evidence', lists, ...this.#stateOf(due) };
+    if (lists.length === 0)
+      return evidence.length > 0 ? { wanted, of: 'evidence', lists, state: 'fetched' } : null;
+    return { wanted, of: 'lists', lists, ...(isOnDisk ? { state: 'onDisk' } : this.#stateOf(lists)) };
   }
 
   readonly isUnfetched: IsUnfetched = (tokens, missingLists, unrecorded) => {
@@ -122,12 +123,14 @@ export class FetchedFiles {
     return this.warningsFor({ tokens: unrecorded, devices: [] }).some(isNotRenewed);
   };
 
-  /** Fetches the index, and then the evidence files, as far as they are due. After a warning, all of them are due. */
-  async fetchEvidence(server: ServerVisit, wanted: Wanted, now: TaiNs): Promise<void> {
-    const names = this.#evidenceNamesFor(wanted);
-    if (names.length === 0) return;
-    if (this.warningsFor(wanted).length > 0) for (const name of names) this.#readAt.delete(name);
-    await this.#fetch(server, INDEX_NAME, now, (bytes) => this.#takeIndex(bytes));
+  /**
+   * Fetches the evidence files anew. With the index, every list is fetched again, so the index is left out
+   * while it is recent, and the visitor only lacks some further files.
+   */
+  async fetchEvidence(server: ServerVisit, { wanted, state }: Offer, now: TaiNs): Promise<void> {
+    if (this.#evidenceNamesFor(wanted).length === 0) return;
+    if (state === 'fetched' || this.#isDue(INDEX_NAME, now) || this.warningsFor(wanted).length > 0)
+      await this.#fetch(server, INDEX_NAME, now, (bytes) => this.#takeIndex(bytes));
     for (const { name, device } of this.#tsasOf(wanted))
       await this.#fetch(
         server,
@@ -168,6 +171,14 @@ export class FetchedFiles {
     return [...new Set([...ofTokens, ...this.#tsas.filter(({ device }) => devices.includes(device))])];
   }
 
+  #stateOf(names: readonly string[]): OfferState {
+    const failure = this.#failureAmong(names);
+    if (failure !== undefined) return { state: 'failed', failure };
+    if (!names.every((name) => this.#absent.has(name))) return { state: 'new' };
+    const statuses = new Set(names.map((name) => this.#absent.get(name)));
+    return { state: 'unpublished', statuses: [...statuses].filter((one) => one !== undefined) };
+  }
+
   /** A file that was not asked for does not show the cause. */
   #failureAmong(names: readonly string[]): FailedFetch | undefined {
     const failures = names.flatMap((name) => {
@@ -190,7 +201,6 @@ export class FetchedFiles {
     take: (bytes: Uint8Array) => ServerFault | null,
     device = '',
   ): Promise<void> {
-    if (!this.#isDue(name, now)) return;
     const download = await server.get(name);
     this.#warnings.delete(name);
     const fault = download.kind === 'file' ? take(download.bytes) : download.fault;

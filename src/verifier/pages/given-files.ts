@@ -5,8 +5,6 @@ import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import { looksLikeCborMap } from '#evidence/file-kinds.js';
 import { openEnvelope } from '#evidence/token/envelope.js';
 import { tokenFaults, type TokenFault } from '#evidence/token/faults.js';
-import { readValidationFile } from '#evidence/validity/containers.js';
-import { joinData, NO_DATA } from '#evidence/validity/validation-data.js';
 import { openFolder } from '../documents/folder.js';
 import { recall } from '../documents/memory.js';
 import { baseName, isEvidenceName, isPdfName, kindByName } from '../documents/names.js';
@@ -18,15 +16,15 @@ import {
   type PrintedFault,
 } from '../documents/printed-certificate.js';
 import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
-import { rootsIn, recognise, recogniseSupporting } from '../examination/kinds.js';
+import { recognise, recogniseSupporting } from '../examination/kinds.js';
 import { claimedDocuments } from '../examination/roles.js';
 import { mayBeDocument, findSubject, type FileKind, type GivenFile } from './outcome.js';
+import { ReadAhead } from './read-ahead.js';
 import { isStatusFile } from './status.js';
-import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
 import { isValidationName, recogniseValidationData } from '../examination/validation-files.js';
 
 /** The same limit as `taactl` sets for a genesis and for a token. */
-const MAX_FILE_BYTES = 10_000_000;
+export const MAX_FILE_BYTES = 10_000_000;
 /** A status has a few kilobytes, and parsed JSON can take many times its size. */
 const MAX_STATUS_BYTES = 1 << 20;
 /** Enough to recognise a PDF or a ZIP file, whatever its size. */
@@ -47,9 +45,7 @@ const ofDocuments: readonly TokenFault[] = [
 ];
 
 /** Adds the two kinds that only the page tells apart: a status, and a document of a known format. */
-export const recogniseOnPage = (file: Uint8Array): GivenFile => recogniseNamed('', file);
-
-function recogniseNamed(name: string, file: Uint8Array): GivenFile {
+export function recogniseNamed(name: string, file: Uint8Array): GivenFile {
   if (isEvidenceName(name)) return recogniseSupporting(file);
   if (file.length <= MAX_STATUS_BYTES && isStatusFile(file)) return { kind: 'status', bytes: file };
   const data = looksLikeCborMap(file) ? null : recogniseValidationData(file, isValidationName(name));
@@ -72,6 +68,16 @@ export async function readGivenFile(file: DocumentFile): Promise<PageFile> {
     ...file,
     ...(read === undefined || read.kind === 'unknown' ? withoutBytes(read?.kind ?? 'unreadable') : read),
   };
+}
+
+/** `readGivenFile` for each file, in their order. */
+export async function* readGivenFiles(files: readonly DocumentFile[]): AsyncGenerator<PageFile, void> {
+  const reader = new ReadAhead(files);
+  for (const file of files) {
+    const read = await readGivenFile({ ...file, open: () => reader.open(file) });
+    // A check must read the file itself, or it would miss a change.
+    yield { ...read, ...file };
+  }
 }
 
 async function recogniseIn(name: string, source: ByteSource): Promise<GivenFile> {
@@ -109,22 +115,4 @@ export async function findPrintedCertificate(
     readPrintedCertificate(file),
   );
   return holdsOnlyCertificate && !isStamped ? evidence : null;
-}
-
-/** The certificates in the files that were chosen for an outside date. Empty if one of them has none, so that no file is silently ignored. */
-export async function readRoots(files: readonly DocumentFile[]): Promise<readonly Uint8Array[]> {
-  const read = await Promise.all(files.map(readGivenFile));
-  return read.every(({ kind }) => kind === 'roots') ? read.flatMap(({ bytes }) => rootsIn(bytes)) : [];
-}
-
-/** What the files give that were chosen as the roots of TSAs. No roots if one of them has no certificate, so that no file is silently ignored. */
-export async function readTrustedRoots(files: readonly DocumentFile[]): Promise<CertificateOptions> {
-  const readAll = async (source: ByteSource) =>
-    source.size > MAX_FILE_BYTES ? NO_DATA : readValidationFile(await source.read(0, source.size));
-  const read = await Promise.all(
-    files.map(async (file) => (await unlessUnreadable(withOpenFile(file, readAll))) ?? NO_DATA),
-  );
-  const validationData = joinData(...read);
-  const isWhole = read.every(({ certificates }) => certificates.length > 0);
-  return { roots: isWhole ? validationData.certificates : [], validationData };
 }

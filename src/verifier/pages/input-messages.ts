@@ -27,13 +27,6 @@ export const kindWords: Readonly<Record<FileKind, Bilingual>> = {
 export const inputProblemMessages: Readonly<
   Record<InputProblem, readonly [title: Bilingual, remedy: Bilingual]>
 > = {
-  readableRoots: [
-    bilingual('The file of roots holds no certificate', 'ルート証明書のファイルに証明書がありません'),
-    bilingual(
-      'Under “More options”, choose only files with root certificates, in PEM or DER. Add a revocation list like a document.',
-      '「詳細設定」では、ルート証明書のファイル（PEM または DER）だけを選択してください。失効リストは、文書と同じように追加します。',
-    ),
-  ],
   proofForOutsideDate: [
     bilingual(
       'These files cannot meet the demand for an outside date',

@@ -16,6 +16,7 @@ import {
 } from '#evidence/messages/text.js';
 import { describeOutsideEvidence } from '#evidence/messages/details/anchor.js';
 import { summariseCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
 import type { Refusal } from '#evidence/reasons/reason.js';
 import {
   describeCertificate,
@@ -37,7 +38,8 @@ import {
 import { pendingPublication, type StepAdvice } from '../examination/advice.js';
 import { describeVerdict } from '../documents/output/verdict-words.js';
 import { mayBeDocument, type InputProblem, type NoAnswer, type VerifyOutcome } from './outcome.js';
-import { aboutFiles, problemWords } from './banner/advice.js';
+import { problemWords } from './banner/advice.js';
+import { aboutFiles } from './banner/banner.js';
 import { auditSection, listedAuditSection } from './audit-sections.js';
 import { inputProblemMessages } from './input-messages.js';
 import { fingerprintLabel } from './page-messages.js';
@@ -193,9 +195,19 @@ export const fileHashSections = (trusted: readonly TrustedGenesis[]): readonly S
 /** Only a step that brings evidence is added. Without a document, there is no original to ask for. */
 function withStep(answer: PageAnswer, step: NextStep, facts: Partial<StepAdvice> = {}): PageAnswer {
   if (step === 'none' || step === 'askSender') return answer;
-  const advice = { askAgainAt: null, publishedAt: null, missingLists: [], ...facts, step };
+  const advice: StepAdvice = {
+    cause: 'other',
+    askAgainAt: null,
+    publishedAt: null,
+    missingLists: [],
+    ...facts,
+    step,
+  };
   return { ...answer, advice };
 }
+
+const isSignerUnknown = (verdict: Verdict | null): boolean =>
+  verdict === null || (verdict.isSignerUnknown === true && chooseNextStep(verdict) === 'askForProof');
 
 const withStepFor = (
   answer: Presentation,
@@ -203,6 +215,7 @@ const withStepFor = (
   now: TaiNs,
 ): PageAnswer =>
   withStep(answer, chooseNextStep(verdict ?? outcomes.noEvidence, now), {
+    cause: isSignerUnknown(verdict) ? 'unknownTsa' : 'other',
     askAgainAt: verdict?.askAgainAt ?? null,
     publishedAt: genTime === null ? null : pendingPublication(genTime, now),
     missingLists: verdict?.missingLists ?? [],

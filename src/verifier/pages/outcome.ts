@@ -105,7 +105,6 @@ export type InputProblem =
   | 'oneOfEach'
   | 'readableMoment'
   | 'readableHash'
-  | 'readableRoots'
   | 'proofForOutsideDate'
   | 'tokenForConfirmed';
 
@@ -227,7 +226,6 @@ function withConfirmation(outcome: VerifyOutcome): VerifyOutcome {
 
 function answerSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   const { files, printed } = request;
-  if (request.outsideDateRoots?.length === 0 || request.roots?.length === 0) return lacking('readableRoots');
   if (printed != null) return answerPrinted(request, printed, now);
   const subject = findSubject(request);
   if (subject === 'documents') {

@@ -69,6 +69,11 @@ const dayField = (name: 'from' | 'until'): string =>
 const textField = (name: 'at' | 'published'): string =>
   `<label for="${name}" data-words="${name}"></label><input id="${name}" aria-describedby="${name}-hint" autocomplete="off" spellcheck="false"><small id="${name}-hint" data-words="${name}Hint"></small>`;
 
+const rootsField = (name: 'roots' | 'outside'): string =>
+  `<fieldset id="${name}-field" class="roots" aria-describedby="${name}-hint"><legend data-words="${name}"></legend>
+<label class="choose"><span data-words="chooseRoots"></span><input id="${name}" type="file" multiple></label> <span data-words="dropRoots"></span>
+<ul class="files"></ul><small id="${name}-hint" data-words="${name}Hint"></small></fieldset>`;
+
 const dataAttribute = (name: 'genesis' | 'evidence', files: readonly Uint8Array[]): string =>
   files.length === 0
     ? ''
@@ -95,7 +100,7 @@ export function checkPage(options: CheckPageOptions = {}): string {
     `<p data-words="${fetching?.about ?? 'about'}"></p>\n<h1 class="printed" data-words="reportTitle"></h1>`,
     `<main data-version="${packageVersion()}"${dataAttribute('evidence', evidence ? [evidence] : [])}${dataAttribute('genesis', genesesIn({ genesis }))}${isOfFolder ? ' data-folder' : ''}>
 ${needsScript}
-<div id="verdict" role="status"></div>
+<div id="verdict" role="status" tabindex="-1"></div>
 <button id="action" hidden></button>
 ${fetching ? `<section id="lists" hidden><button data-words="${fetching.button}"></button><p></p></section>` : ''}
 <ul id="remarks" hidden></ul>
@@ -107,13 +112,13 @@ ${fetching ? `<section id="lists" hidden><button data-words="${fetching.button}"
 <div id="moment" hidden>${textField('at')}<button data-words="verify"></button></div>
 ${genesesIn({ genesis }).length === 0 ? `<div id="trust">${textField('published')}<button data-words="verify"></button></div>` : ''}</div>
 <details><summary data-words="options"></summary><div class="fields">${dayField('from')}${dayField('until')}
-<div><label><input id="confirmed" type="checkbox" aria-describedby="confirmed-hint"><span data-words="confirmed"></span></label><small id="confirmed-hint" data-words="confirmedHint"></small></div>
-<div><label for="roots" data-words="roots"></label><input id="roots" type="file" multiple aria-describedby="roots-hint"><small id="roots-hint" data-words="rootsHint"></small></div>
-<div><label for="outside" data-words="outside"></label><input id="outside" type="file" multiple aria-describedby="outside-hint"><small id="outside-hint" data-words="outsideHint"></small></div></div></details>
+<div><label><input id="confirmed" type="checkbox" aria-describedby="confirmed-hint"><span data-words="confirmed"></span></label><small id="confirmed-hint" data-words="confirmedHint"></small></div></div>
+${rootsField('roots')}
+${rootsField('outside')}</details>
 </form>
 <div id="result" hidden><p class="actions"><span id="paging"><button id="previous" data-words="previous"></button> <button id="next" data-words="next"></button></span> <button id="print" data-words="print"></button> <button id="save" data-words="save"></button></p><div id="report"></div></div>
 <div id="sections"></div>
-<section id="given" hidden><h3 data-words="files"></h3><ul id="files"></ul></section>
+<section id="given" hidden><h3 data-words="files"></h3><ul id="files" class="files"></ul></section>
 </main>`,
     fetching !== null,
   );

@@ -17,7 +17,6 @@ import { createUnit } from '#lab/rfc3161/unit.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { encodeProofFile, Verifier, verifyGenesis } from '#verifier/index.js';
 import { answerRequest } from '#verifier/pages/outcome.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { AuditedDevice } from '../../support/evidence/audited-device.js';
 import { optIn, publishedEvidence } from '../../support/evidence/coverage.js';
@@ -25,6 +24,7 @@ import { LongLog } from '../../support/evidence/long-log.js';
 import { release, stop } from '../../support/evidence/stories/token-stories.js';
 import { taactl } from '../../support/taactl/run.js';
 import { askAudits } from '../../support/evidence/asking.js';
+import { unnamed } from '../../support/verifier/pages/named-taas.js';
 
 type Files = readonly Uint8Array[];
 
@@ -131,7 +131,7 @@ class Dispute {
     );
     const onPage = answerRequest({
       builtIn: { genesis },
-      files: [proof, token].map(recogniseOnPage),
+      files: [proof, token].map(unnamed),
       at: '',
       published: '',
     });

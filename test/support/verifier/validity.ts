@@ -13,8 +13,9 @@ import { bytesSource } from '#verifier/documents/source.js';
 import { Verifier } from '#verifier/index.js';
 import { bannerOfDocuments } from '#verifier/pages/banner/documents.js';
 import { checkOnPage } from '#verifier/pages/checking.js';
-import { readGivenFile, readTrustedRoots } from '#verifier/pages/given-files.js';
+import { readGivenFile } from '#verifier/pages/given-files.js';
 import { answerRequest } from '#verifier/pages/outcome.js';
+import { readRootChoice, trustedRootsIn } from '#verifier/pages/roots.js';
 import { directoryFor } from '../directory-for.js';
 import type { Holder } from '../evidence/openssl-ca.js';
 import { taactl } from '../taactl/run.js';
@@ -104,7 +105,9 @@ export async function askEverywhere(t: ExecutionContext, files: Files, question:
   const chosen = await Promise.all(
     Object.entries(files).map(([name, bytes]) => readGivenFile(onDisk(name, bytes))),
   );
-  const trust = roots && (await readTrustedRoots([onDisk('roots', roots)]));
+  const choice = await readRootChoice(roots === undefined ? [] : [onDisk('roots', roots)]);
+  if ('refused' in choice) throw new Error('the page refuses the roots');
+  const trust = trustedRootsIn(choice.files);
   const checkedAt = taiFromDate(date.getTime());
   const outcome = answerRequest(
     { files: chosen, builtIn: { genesis }, at: '', published: '', ...trust },

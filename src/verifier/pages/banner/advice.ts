@@ -5,15 +5,9 @@ import { bilingual, type Bilingual } from '#evidence/messages/text.js';
 import { abridged } from '../../documents/output/summary.js';
 import { timeText } from '../../documents/output/table.js';
 import type { Advice, FileProblem, StepAdvice } from '../../examination/advice.js';
-import { someNames } from '../../documents/output/report/check-report.js';
 import { statusNote } from '../../fetching/messages.js';
-import type { Means, Step } from './banner.js';
-
-export function aboutFiles(files: readonly string[], text: Bilingual): Bilingual {
-  if (files.length === 0) return text;
-  const { en, ja } = someNames(files);
-  return bilingual(`${en}: ${text.en}`, `${ja}：${text.ja}`);
-}
+import { aboutFiles, type Means, type Step } from './banner.js';
+import { crlText, otherRootStep, proofOrRootStep, tsaCertificateStep } from './ca-files.js';
 
 /** Each has at most two sentences. */
 export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
@@ -110,10 +104,9 @@ const removalWords: Readonly<Partial<Record<FileProblem, Bilingual>>> = {
 
 /** Each is one sentence. */
 const stepWords: Readonly<Record<Exclude<StepAdvice['step'], 'wait'>, Bilingual>> = {
-  // A file of the same name replaces nothing, so beside the old files the new ones would get this advice again.
   askSender: bilingual(
-    'Ask the sender for the original with its stamp, or for a new stamp, and press “Start again” before you check the new files.',
-    '原本とそのタイムスタンプ、または新しいタイムスタンプを提供者に請求し、届いたら「選択を解除」を押してから検証し直してください。',
+    'Ask the sender for the original with its stamp.',
+    '原本とそのタイムスタンプを提供者に請求してください。',
   ),
   fetchLists: bilingual(
     'Ask the TSA for the proof file or for its hourly lists, and add them here.',
@@ -142,10 +135,10 @@ const askAboutDate = bilingual(
   '文書はタイムスタンプと一致していますが、その日付は証明されないため、別のタイムスタンプなど日付を裏付けるものを提供者に請求してください。',
 );
 
-/** An edit looks the same as the stamp file of another document, such as another supplier's `invoice.txt`. */
-const addOwnStampFile = bilingual(
-  'If the document’s own stamp file is missing or was mixed up, add it with “Choose files”; otherwise ask the sender for the original with its stamp, and press “Start again” before you check the new files.',
-  'この文書のタイムスタンプのファイルを追加し忘れたか取り違えた場合は「ファイルを選択」から追加し、そうでなければ原本とそのタイムスタンプを提供者に請求して、届いたら「選択を解除」を押してから検証し直してください。',
+/** A file of the same name replaces nothing, so beside the old files the new ones would get the same advice again. */
+const startAgain = bilingual(
+  'Press “Start again” before you check the new files.',
+  '新しいファイルが届いたら、「選択を解除」を押してから検証し直してください。',
 );
 
 /** People take that field for the roots of the documents' own TSA. */
@@ -154,36 +147,11 @@ const withdrawDemand = bilingual(
   '「外部による日付の証明を要求」で選択したルート証明書では日付の証明を確認できないため、通常の検証であれば「選択を解除」を押してこの欄を空のまま検証し直し、証明が必要であればルート証明書を確認するか、新しい証明ファイルを TSA に請求してください。',
 );
 
+/** An edit looks the same as the stamp file of another document. */
 const comparedWith = bilingual(
-  'The document was compared with this stamp file.',
-  '文書は、このタイムスタンプのファイルと照合しました。',
+  'The document was compared with this stamp file. If the document came with another one, add that with “Choose files”.',
+  '文書は、このタイムスタンプのファイルと照合しました。文書と一緒に届いたものが別にあれば、「ファイルを選択」から追加してください。',
 );
-
-const notTrustedAsRoot = bilingual(
-  'A root certificate does not count if it is added like a document. If you trust it, and it is not from the sender, choose it under “More options”, at “Roots of TSAs without a TAA”.',
-  '文書と同じ方法で追加したルート証明書は、信頼の対象になりません。提供者から受け取ったものではなく、自分が信頼する証明書であれば、「詳細設定」の「TAA の時刻監査がない TSA のルート証明書」で選択してください。',
-);
-
-export const stepOfLooseRoots = (files: readonly string[]): Step | null =>
-  files.length === 0 ? null : { text: aboutFiles(files, notTrustedAsRoot), isWhole: true };
-
-const ifTsaWithoutTaa = bilingual(
-  'If no TAA audits this TSA, there is no proof file. You can then check the stamp with a root certificate that you trust, under “More options”.',
-  'この TSA がどの TAA の時刻監査も受けていない場合、証明ファイルはありません。その場合は、「詳細設定」で自分が信頼するルート証明書を選択すると、タイムスタンプを検証できます。',
-);
-
-function crlText(askAgainAt: TaiNs | null): Bilingual {
-  if (askAgainAt === null)
-    return bilingual(
-      'Get the current revocation list (CRL) from the CA of the TSA, and add it here.',
-      'TSA の認証局から最新の失効リスト（CRL）を入手して、ここに追加してください。',
-    );
-  const { en, ja } = timeText(askAgainAt);
-  return bilingual(
-    `Get the next revocation list (CRL), which the CA of the TSA issues by ${en}, and add it here.`,
-    `TSA の認証局が ${ja}までに発行する次の失効リスト（CRL）を入手して、ここに追加してください。`,
-  );
-}
 
 function waitText(askAgainAt: TaiNs | null): Bilingual {
   const { en, ja } = askAgainAt === null ? bilingual('tomorrow', '明日') : timeText(askAgainAt);
@@ -212,28 +180,60 @@ function awaitsPublication({ step, publishedAt }: StepAdvice, { isPublished }: M
   return isPublished && (step === 'wait' || isPending);
 }
 
+/** The server has said that it does not have the lists. */
+function unpublishedListStep({ cause }: StepAdvice, statuses: readonly number[], button: Bilingual): Step {
+  const { en, ja } = statusNote(statuses);
+  // For the hour of a forged stamp, the TSA may never have made a list.
+  if (cause === 'doubtWithoutRecord')
+    return {
+      text: bilingual(
+        `The server has no record that ends the doubt${en}, so ask the sender for the proof file (.proof), or for another stamp or other proof of the date.`,
+        `疑義を解消する記録をサーバから取得できなかったため${ja}、証明ファイル（.proof）か、別のタイムスタンプなど日付を裏付けるものを提供者に請求してください。`,
+      ),
+    };
+  return {
+    text: bilingual(
+      `The server has not given the TSA’s list for that hour${en}, so press “${button.en}” to try again; if that lasts, ask the sender or the TSA for the proof file (.proof), and add it here.`,
+      `その時間帯の TSA の一覧をサーバから取得できなかったため${ja}、「${button.ja}」を押して再試行し、解消しない場合は、証明ファイル（.proof）を提供者か TSA に請求して、ここに追加してください。`,
+    ),
+  };
+}
+
 export function stepOfAnswer(advice: StepAdvice, means: Means): Step {
-  const { step, askAgainAt, publishedAt, missingLists, unmatchedStampFiles = [] } = advice;
-  if (advice.isIntact === true) return { text: askAboutDate };
-  if (advice.lacksOutsideDate === true) return { text: withdrawDemand };
-  if (advice.needsCrl === true) return { text: crlText(askAgainAt) };
-  if (step === 'askSender' && unmatchedStampFiles.length > 0)
-    return { text: addOwnStampFile, details: [aboutFiles(unmatchedStampFiles, comparedWith)] };
+  switch (advice.cause) {
+    case 'date':
+      return { text: askAboutDate };
+    case 'outsideDate':
+      return { text: withdrawDemand };
+    case 'unknownTsa':
+      return proofOrRootStep;
+    case 'otherRoot':
+      return otherRootStep;
+    case 'tsaCertificate':
+      return tsaCertificateStep;
+    case 'crl':
+      return { text: crlText(advice.askAgainAt) };
+    case 'stampFile':
+      return {
+        text: stepWords.askSender,
+        details: [aboutFiles(advice.unmatchedStampFiles ?? [], comparedWith), startAgain],
+      };
+    case 'doubtWithoutRecord':
+    case 'publication':
+    case 'other':
+      return plainStep(advice, means);
+  }
+}
+
+function plainStep(advice: StepAdvice, means: Means): Step {
+  const { step, askAgainAt, publishedAt, missingLists } = advice;
+  if (step === 'askSender') return { text: stepWords.askSender, details: [startAgain] };
   const isPublishedLater = publishedAt !== null && (askAgainAt === null || askAgainAt < publishedAt);
   if (awaitsPublication(advice, means))
     return { text: comeBackText(isPublishedLater ? publishedAt : askAgainAt) };
-  if (step === 'fetchLists' && means.offer?.state === 'unpublished') {
-    const { en, ja } = statusNote(means.offer.statuses);
-    return {
-      text: bilingual(
-        `The server has not given the TSA’s list for that hour${en}, so press “${means.fetchButton.en}” to try again; if that lasts, ask the sender or the TSA for the proof file (.proof), and add it here.`,
-        `その時間帯の TSA の一覧をサーバから取得できなかったため${ja}、「${means.fetchButton.ja}」を押して再試行し、解消しない場合は、証明ファイル（.proof）を提供者か TSA に請求して、ここに追加してください。`,
-      ),
-    };
-  }
+  if (step === 'fetchLists' && means.offer?.state === 'unpublished')
+    return unpublishedListStep(advice, means.offer.statuses, means.fetchButton);
   const details: Bilingual[] = [];
-  if (step === 'askForProof' && advice.isTsaUnknown === true && means.isPublished)
-    details.push(ifTsaWithoutTaa);
   if (isPublishedLater && (step === 'wait' || step === 'fetchEvidence')) {
     const { en, ja } = timeText(publishedAt);
     details.push(

@@ -6,8 +6,8 @@ import type { Wanted } from '../fetched-files.js';
 import { presentAnswer, presentNoAnswer } from '../outcome-messages.js';
 import type { InputProblem, NoAnswer, VerifyOutcome } from '../outcome.js';
 import { stepOfAnswer } from './advice.js';
-import { bannerWith, type Banner, type Means } from './banner.js';
-import { fetchStep, notFetched, warningStep } from './fetching.js';
+import { bannerWith, joinLines, type Banner, type Means } from './banner.js';
+import { fetchStep, notFetched, serverLines, warningStep } from './fetching.js';
 
 export type AuditsBanner = Banner & Pick<Presentation, 'sections'>;
 
@@ -58,5 +58,8 @@ export function bannerOfAudits(
     ? [byFetching, warningStep(means), ofAdvice, ofHint]
     : [ofHint, warningStep(means), byFetching];
   const head = hasFailed ? ({ tone: 'doubt', title: notFetched } as const) : answer;
-  return { ...bannerWith(head, limit, steps, [hasFailed ? answer.title : null, lead]), sections };
+  const grounds = [hasFailed ? answer.title : null, lead];
+  const lines = [limit, ...serverLines(means), ...grounds].filter((line) => line !== null);
+  const onPaper = { tone: head.tone, title: head.title, lead: joinLines(lines) };
+  return { ...bannerWith(head, limit, steps, grounds), sections, onPaper };
 }

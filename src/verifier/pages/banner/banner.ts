@@ -4,19 +4,21 @@
  */
 
 import { bilingual, type Bilingual } from '#evidence/messages/text.js';
+import { someNames } from '../../documents/output/report/check-report.js';
 import type { Headline } from '../../documents/output/report/markup.js';
 import type { ServerWarning } from '../../fetching/faults.js';
 import type { Offer } from '../fetched-files.js';
 
 /** What the button of a step does. */
 export type Action =
-  | { readonly is: 'cancel' | 'checkAgain' | 'clearPeriod' }
+  | { readonly is: 'cancel' | 'checkAgain' | 'clearPeriod' | 'showRoots' }
   | { readonly is: 'remove'; readonly files: readonly string[] };
 
 export const actionWords: Readonly<Record<Action['is'], Bilingual>> = {
   cancel: bilingual('Cancel', '中止'),
   checkAgain: bilingual('Check again', 'もう一度検証'),
   clearPeriod: bilingual('Show all dates', '期間の指定を解除'),
+  showRoots: bilingual('Go to the roots', 'ルート証明書の欄へ'),
   remove: bilingual('Remove', '外す'),
 };
 
@@ -28,6 +30,8 @@ export interface Detail extends Bilingual {
 export interface Banner extends Headline {
   readonly details?: readonly Detail[];
   readonly action?: Action | undefined;
+  /** Takes the place of the banner and its details in a printout, whose reader has no buttons to press. */
+  readonly onPaper?: Headline;
 }
 
 /** What the page can do for its visitor. */
@@ -53,6 +57,15 @@ export interface Step {
   readonly action?: Action | undefined;
 }
 
+export function aboutFiles(files: readonly string[], text: Bilingual): Bilingual {
+  if (files.length === 0) return text;
+  const { en, ja } = someNames(files);
+  return bilingual(`${en}: ${text.en}`, `${ja}：${text.ja}`);
+}
+
+export const joinLines = (lines: readonly Bilingual[]): Bilingual =>
+  bilingual(lines.map(({ en }) => en).join('\n'), lines.map(({ ja }) => ja).join('\n'));
+
 /**
  * @param finding one sentence, which gives way to a step that says itself what is wrong
  * @param steps the first is the next step, and the others become details
@@ -74,7 +87,7 @@ export function bannerWith(
   return {
     tone,
     title,
-    lead: bilingual(lines.map(({ en }) => en).join('\n'), lines.map(({ ja }) => ja).join('\n')),
+    lead: joinLines(lines),
     details: below.filter((line) => line !== null).filter(({ en }) => en !== ''),
     action: step?.action,
   };

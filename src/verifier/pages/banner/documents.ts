@@ -14,14 +14,15 @@ import {
 } from '../../documents/output/summary.js';
 import type { CheckRecord } from '../../documents/record.js';
 import { needsReview, type DocumentResult } from '../../documents/rows.js';
-import { listAdvice, stepsFor, type Advice } from '../../examination/advice.js';
+import { listAdvice, stepsFor, type Advice, type StepCause } from '../../examination/advice.js';
 import type { PageRecord } from '../checking.js';
 import type { Offer } from '../fetched-files.js';
 import type { NoAnswer } from '../outcome.js';
-import { stepOfAdvice, stepOfLooseRoots } from './advice.js';
+import { stepOfAdvice } from './advice.js';
 import { bannerOfNoAnswer } from './audits.js';
-import { bannerWith, type Banner, type Means, type Step } from './banner.js';
-import { fetchStep, notFetched, warningStep } from './fetching.js';
+import { bannerWith, joinLines, type Banner, type Means, type Step } from './banner.js';
+import { looseRootsStep, uncountedCrlLines } from './ca-files.js';
+import { fetchStep, notFetched, serverLines, warningStep } from './fetching.js';
 
 export interface DocumentsBanner extends Banner {
   /** False while the report would only say that there is no answer yet. */
@@ -40,6 +41,18 @@ export function bannerOfDocuments(
   distrust: NoAnswer | undefined,
   means: Means,
 ): DocumentsBanner {
+  const banner = chooseBanner(record, distrust, means);
+  return banner.showsReport ? { ...banner, onPaper: headlineOnPaper(banner, record, means) } : banner;
+}
+
+/** That of the saved report, but never greener than the banner. */
+function headlineOnPaper(banner: Banner, record: CheckRecord, means: Means): Headline {
+  const result = resultHeadline(record);
+  const { tone, title } = banner.title === oneMoreStep.title ? result : banner;
+  return { tone, title, lead: joinLines([...serverLines(means), result.lead]) };
+}
+
+function chooseBanner(record: PageRecord, distrust: NoAnswer | undefined, means: Means): DocumentsBanner {
   const { documents, hidden, unreadEvidence = [] } = record;
   // A visitor who has no evidence yet needs that first, and the genesis only with it.
   const lacksOnlyGenesis = distrust?.is === 'lacking' && distrust.lack === 'genesis';
@@ -90,7 +103,7 @@ function beforeFetching(record: CheckRecord, means: Means): DocumentsBanner | nu
   const { offer } = means;
   const open = documents.filter(({ answer }) => !isCovered(answer));
   if (open.length === 0 || !open.every((one) => awaitsFiles(one, offer))) return null;
-  if (offer !== null && ['unpublished', 'failed', 'outdated'].includes(offer.state)) return null;
+  if (offer !== null && ['unpublished', 'failed', 'fetched'].includes(offer.state)) return null;
   if (contradictionLine(record) !== null || refusedEvidence.size + strayProofs.length > 0) return null;
   const found = bilingual(
     `${counted(open.length, 'document')} ${open.length === 1 ? 'matches its stamp' : 'match their stamps'}.`,
@@ -107,11 +120,18 @@ function beforeFetching(record: CheckRecord, means: Means): DocumentsBanner | nu
   };
 }
 
+const hasCause = (advice: Advice, ...causes: readonly StepCause[]): boolean =>
+  'cause' in advice && causes.includes(advice.cause);
+
+/** A TAA's evidence may know the TSA, and then no certificate is needed. */
+const lacksEvidenceOrRoot = (advice: Advice): boolean =>
+  hasCause(advice, 'unknownTsa', 'otherRoot', 'tsaCertificate');
+
 /** No evidence changes what such advice is about. */
-const isAboutDocument = (advice: Advice): boolean =>
-  'problem' in advice
-    ? advice.problem === 'otherStampFile' || advice.problem === 'mismatchedStampFile'
-    : advice.step === 'askSender' || advice.step === 'review';
+function isAboutDocument(advice: Advice): boolean {
+  if ('problem' in advice) return ['otherStampFile', 'mismatchedStampFile'].includes(advice.problem);
+  return ['askSender', 'review'].includes(advice.step) && !lacksEvidenceOrRoot(advice);
+}
 
 const isRemark = (advice: Advice): boolean => 'problem' in advice && advice.problem === 'evidenceNotNeeded';
 
@@ -124,7 +144,7 @@ const hasFittingStamp = ({ integrity }: DocumentResult): boolean =>
 
 /** The next step belongs to the title: first an edit, which no evidence mends, then whatever a click can bring, and then the rest. */
 function ofResults(record: PageRecord, means: Means): Banner {
-  const { documents, strayProofs = [], looseRoots = [] } = record;
+  const { documents, strayProofs = [] } = record;
   const result = resultHeadline(record);
   const isEdited = result.tone === 'bad' || documents.some(needsReview);
   const isAnswered = documents.every(({ next }) => next === 'none');
@@ -135,16 +155,18 @@ function ofResults(record: PageRecord, means: Means): Banner {
     (one) => byFetching === null || 'problem' in one || isAboutDocument(one),
   );
   const toSteps = (isChosen: (one: Advice) => boolean): readonly Step[] =>
-    advice.filter(isChosen).map((one) => stepOfAdvice(one, means));
+    advice.filter(isChosen).map((one) => explainedStep(one, record, means));
   const ofEdits = toSteps(isAboutDocument);
   const ofProblems = toSteps(
     (one) => 'problem' in one && !isAboutDocument(one) && !isRemark(one) && !isAboutUnstamped(one),
   );
   const ofAnswers = toSteps((one) => !('problem' in one) && !isAboutDocument(one));
-  const remarks = toSteps(isRemark).map(({ text }) => text);
+  const remarks = [
+    ...toSteps(isRemark).map(({ text }) => text),
+    ...(advice.some((one) => hasCause(one, 'crl')) ? [] : uncountedCrlLines(record.uncountedCrls ?? [])),
+  ];
   const details = [...remarks, ...remarksOnTotals(record), hiddenLine(record), laboratoryLine(record)];
-  const ofRoots = byFetching === null ? stepOfLooseRoots(looseRoots) : null;
-  const rest = [...ofProblems, warningStep(means), ofRoots, ...ofAnswers, ...toSteps(isAboutUnstamped)];
+  const rest = [...ofProblems, warningStep(means), ...ofAnswers, ...toSteps(isAboutUnstamped)];
   const names = attentionLines(record);
   const counts = countsOfDocuments(record);
 
@@ -159,6 +181,17 @@ function ofResults(record: PageRecord, means: Means): Banner {
   );
   const steps = canFetchingHelp ? [byFetching, ...ofEdits, ...rest] : [...ofEdits, ...rest, byFetching];
   return bannerWith(result, counts, steps, [...names, ...details]);
+}
+
+/** A visitor who has just added a root or a CRL must first read why the page still asks for one. */
+function explainedStep(advice: Advice, record: PageRecord, means: Means): Step {
+  const { looseRoots = [], uncountedCrls = [] } = record;
+  const step = stepOfAdvice(advice, means);
+  if (hasCause(advice, 'unknownTsa', 'otherRoot') && looseRoots.length > 0)
+    return { ...looseRootsStep(looseRoots), details: [step.text, ...(step.details ?? [])] };
+  const [fault, ...further] = hasCause(advice, 'crl') ? uncountedCrlLines(uncountedCrls) : [];
+  if (fault === undefined) return step;
+  return { text: joinLines([fault, step.text]), isWhole: true, details: further };
 }
 
 /** A stamp file without its document has a row in the table, but is no document. Null if there are only such files. */

@@ -59,6 +59,14 @@ export function warningStep({ warnings: [warning] }: Means): Step | null {
   return { text: joinSentences(asSentence(what), asSentence(remedy)), isWhole: true };
 }
 
+/** What a reader of the printed page must know about the server, without the steps. */
+export function serverLines({ offer, warnings: [warning] }: Means): readonly Bilingual[] {
+  return [
+    ...(offer?.state === 'failed' ? [asSentence(wordsOfFault(offer.failure.fault).what)] : []),
+    ...(warning === undefined ? [] : [asSentence(wordsOfWarning(warning).what)]),
+  ];
+}
+
 const evidenceRequest = bilingual(
   'Fetching shows the server of this page the TSAs and the hours of your stamps. Your files and their names are not sent.',
   '取得すると、タイムスタンプの発行元（TSA）と時間帯がこのページのサーバに伝わります。ファイルやその名前は送信されません。',
@@ -69,7 +77,7 @@ const evidenceFailure = bilingual(
   'サーバから最新の証拠を取得できませんでした。最近の異常や盗難の報告が反映されていない可能性があります。',
 );
 
-const evidenceOutdated = bilingual(
+const askAgain = bilingual(
   'The button asks the server again for newer evidence.',
   'ボタンを押すと、より新しい証拠がないかをサーバにもう一度問い合わせます。',
 );
@@ -83,7 +91,7 @@ const whomToTell = (statuses: readonly number[]): Bilingual =>
 /** The text beside the button. */
 export function offerText(offer: Offer): Bilingual {
   const { of, lists, state } = offer;
-  if (state === 'outdated') return evidenceOutdated;
+  if (state === 'fetched') return askAgain;
   if (of === 'evidence') return state === 'failed' ? evidenceFailure : evidenceRequest;
   const listed = abridged(lists);
   const need = bilingual(

@@ -33,6 +33,17 @@ function itemOf(detail: Detail): HTMLElement {
   return item;
 }
 
+/**
+ * If the drawing takes away the button that was just pressed, the focus moves to the banner. Otherwise a
+ * visitor with a keyboard or a screen reader would be back at the top of the page.
+ */
+export function keepingFocus(draw: () => void): void {
+  const focused = document.activeElement;
+  draw();
+  if (focused === null || (focused.isConnected && focused.closest('[hidden]') === null)) return;
+  requireElement('#verdict').focus({ preventScroll: true });
+}
+
 export function whenActed(onAction: (action: Action) => void): void {
   act = onAction;
   button.addEventListener('click', () => {

@@ -19,29 +19,30 @@ import {
   headlines,
   needsGenesis,
   progressHeadline,
+  refusedRootsHeadline,
   taaSection,
 } from '../check-messages.js';
 import { checkOnPage, openPage, type OpenedPage } from '../checking.js';
 import { FetchedFiles, type Offer, type Wanted } from '../fetched-files.js';
 import {
   findPrintedCertificate,
-  readGivenFile,
-  readRoots,
-  readTrustedRoots,
+  readGivenFiles,
   withClaimedDocuments,
   type PageFile,
 } from '../given-files.js';
 import { fileHashSections } from '../outcome-messages.js';
 import { answerRequest, findSubject, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
 import { RememberedFiles } from '../remembered-files.js';
+import { outsideRootsIn, trustedRootsIn } from '../roots.js';
 import { withFiles } from '../same-names.js';
-import { drawBanner, whenActed } from './banner-drawing.js';
-import { documentOf, whenChosen } from './choosing.js';
+import { drawBanner, keepingFocus, whenActed } from './banner-drawing.js';
+import { whenChosen } from './choosing.js';
 import { inLanguage, language, requireElement } from './drawing.js';
 import { folderAddress, visitServer } from './fetching.js';
 import { drawFiles } from './file-list.js';
 import { pause } from './pacing.js';
 import { showReport } from './report-drawing.js';
+import { RootsField } from './roots-field.js';
 
 const PROGRESS_EVERY_MS = 500;
 
@@ -73,7 +74,6 @@ interface Run {
   sections: Section[];
   record?: CheckRecord | null;
   offer?: Offer | null;
-  wanted?: Wanted;
 }
 
 const form = requireElement('form') as HTMLFormElement;
@@ -90,6 +90,9 @@ const builtIn = {
   evidence: builtInFiles('evidence')?.[0],
   isOfFolder: 'folder' in requireElement('main').dataset,
 };
+const trustedRoots = new RootsField(roots, () => void check());
+const outsideRoots = new RootsField(outside, () => void check());
+const rootsFields = [trustedRoots, outsideRoots];
 const remembered = new RememberedFiles(pause);
 /** Only on a page that may fetch, once its genesis is verified. */
 let fetched: FetchedFiles | undefined;
@@ -124,7 +127,7 @@ function chosenPeriod(): { readonly from: TaiNs | null; readonly until: TaiNs | 
 }
 
 /** @param toFetch present after a click. The evidence files are then fetched first, and the lists as the documents need them */
-async function check(toFetch?: Wanted): Promise<void> {
+async function check(toFetch?: Offer): Promise<void> {
   const first = files.length === 0 ? headlines.waiting : progressHeadline(0, files.length);
   const run = begin(toFetch === undefined ? first : fetchingHeadline);
   try {
@@ -143,12 +146,10 @@ async function check(toFetch?: Wanted): Promise<void> {
 }
 
 async function answer(run: Run): Promise<void> {
-  const rootFiles = Array.from(outside.files ?? [], documentOf);
-  const trustedFiles = Array.from(roots.files ?? [], documentOf);
   const demand: Demand = {
-    ...(trustedFiles.length > 0 && (await readTrustedRoots(trustedFiles))),
+    ...trustedRootsIn(trustedRoots.files),
+    ...outsideRootsIn(outsideRoots.files),
     confirmed: confirmed.checked,
-    ...(rootFiles.length > 0 && { outsideDateRoots: await readRoots(rootFiles) }),
   };
   run.ending.signal.throwIfAborted();
   const given = await remembered.forCheck(files);
@@ -272,7 +273,7 @@ class Progress {
 /** Notes in the run what its button would fetch. */
 function offerTo(run: Run, wanted: Wanted, unfoundLists: readonly string[]): Means {
   const offer = fetched?.offerFor(wanted, unfoundLists, run.now) ?? null;
-  Object.assign(run, { wanted, offer });
+  run.offer = offer;
   const names = new Set(files.map(({ name }) => name));
   return {
     offer,
@@ -288,10 +289,20 @@ function report(run: Run, banner: Run['banner'], record: CheckRecord | null = nu
   if (run === current) draw(run);
 }
 
-function draw({ banner, sections, record = null, offer = null }: Run): void {
+function sectionsOf({ banner, sections }: Run): readonly Section[] {
   const own = banner.sections ?? [];
-  drawBanner(banner, own.length > 0 ? own : sections);
-  showReport(record);
+  return own.length > 0 ? own : sections;
+}
+
+function draw(run: Run): void {
+  keepingFocus(() => {
+    drawBanner(run.banner, sectionsOf(run));
+    showReport(run.record ?? null);
+    drawOffer(run.offer ?? null);
+  });
+}
+
+function drawOffer(offer: Offer | null): void {
   if (lists === null) return;
   lists.hidden = offer === null;
   if (offer === null) return;
@@ -316,8 +327,8 @@ function remove(isRemoved: (file: PageFile) => boolean): void {
 }
 
 /** Adds to the files so far, because a token is often chosen after its document. */
-async function add(documents: readonly DocumentFile[], { signal }: AbortController): Promise<void> {
-  const isDropped = (): boolean => signal.aborted;
+async function add(documents: readonly DocumentFile[], dropped: AbortSignal): Promise<void> {
+  const isDropped = (): boolean => dropped.aborted;
   if (isDropped()) return;
   const run = begin(progressHeadline(0, documents.length));
   run.isAdding = true;
@@ -325,14 +336,41 @@ async function add(documents: readonly DocumentFile[], { signal }: AbortControll
   // Files can be dropped anywhere on the page, and the answer is at its top.
   scrollTo(0, 0);
   const added: PageFile[] = [];
-  for (const file of documents) {
-    added.push(await readGivenFile(file));
+  for await (const file of readGivenFiles(documents)) {
+    added.push(file);
     await pause();
     if (isDropped()) return;
     if (run === current) progress.note(added.length);
   }
   const all = await withFiles(files, added);
   if (!isDropped()) setFiles(all);
+}
+
+async function addRoots(
+  field: RootsField,
+  given: readonly DocumentFile[],
+  dropped: AbortSignal,
+): Promise<void> {
+  const refused = await field.add(given, dropped);
+  if (dropped.aborted) return;
+  if (refused.length === 0) {
+    void check();
+    return;
+  }
+  begin(refusedRootsHeadline(refused));
+  scrollTo(0, 0);
+}
+
+function addInTurn(
+  inputs: readonly HTMLInputElement[],
+  area: HTMLElement,
+  addFiles: (given: readonly DocumentFile[], dropped: AbortSignal) => Promise<void>,
+): void {
+  const onFiles = (given: readonly DocumentFile[]): void => {
+    const { signal } = choice;
+    adding = adding.then(() => addFiles(given, signal));
+  };
+  whenChosen(inputs, area, onFiles, () => begin(headlines.folderRefused));
 }
 
 function dropChoice(): void {
@@ -361,6 +399,9 @@ function act(action: Action): void {
       for (const field of [from, until]) field.value = '';
       void check();
       break;
+    case 'showRoots':
+      trustedRoots.reveal();
+      break;
     case 'checkAgain':
       void check();
       break;
@@ -368,17 +409,13 @@ function act(action: Action): void {
 }
 
 whenActed(act);
-whenChosen(
-  [chosen, folder],
-  (documents) => {
-    const own = choice;
-    adding = adding.then(() => add(documents, own));
-  },
-  () => begin(headlines.folderRefused),
-);
+// The whole page takes documents, because a file that is dropped beside a field would otherwise replace the page.
+addInTurn([chosen, folder], document.documentElement, add);
+for (const field of rootsFields)
+  addInTurn([field.input], field.area, (given, dropped) => addRoots(field, given, dropped));
 form.addEventListener('change', ({ target }) => {
-  // `whenChosen` takes the files of the first two, and the fingerprint is checked as it is typed.
-  if (target !== chosen && target !== folder && target !== published) void check();
+  // The fingerprint is checked as it is typed.
+  if (target !== published) void check();
 });
 // An answer must not stay on the page beside a fingerprint for which it was not given.
 published?.addEventListener('input', () => void check());
@@ -390,12 +427,20 @@ form.addEventListener('submit', (event) => {
 clear.addEventListener('click', () => {
   for (const field of form.querySelectorAll<HTMLInputElement>('input:not([type=checkbox])')) field.value = '';
   confirmed.checked = false;
+  for (const field of rootsFields) field.clear();
   dropChoice();
   remove(() => true);
 });
-lists?.querySelector('button')?.addEventListener('click', () => void check(current?.wanted));
+lists?.querySelector('button')?.addEventListener('click', () => void check(current?.offer ?? undefined));
+addEventListener('beforeprint', () => {
+  if (current !== null) drawBanner(current.banner.onPaper ?? current.banner, sectionsOf(current));
+});
+addEventListener('afterprint', () => {
+  if (current !== null) drawBanner(current.banner, sectionsOf(current));
+});
 inLanguage(checkWords, () => {
   drawGivenFiles();
+  for (const field of rootsFields) field.draw();
   // Another language has another zone, and so another period.
   if (current === null || from.value + until.value !== '') void check();
   else draw(current);

@@ -37,6 +37,19 @@ function rowsOf(files: readonly PageFile[], areDocuments: boolean): readonly Row
   return [...ofFolders, ...ofFiles];
 }
 
+export function fileItem({ kind, label, name }: Omit<Row, 'isRemoved'>, onRemove: () => void): HTMLElement {
+  const word = checkWords.remove[language()];
+  const remove = element('button', { type: 'button', 'aria-label': `${word}: ${name}` }, word);
+  remove.addEventListener('click', onRemove);
+  return element(
+    'li',
+    {},
+    element('span', { class: `kind ${kind}` }, label),
+    element('bdi', {}, name),
+    remove,
+  );
+}
+
 /** @param areDocuments whether a file of no known kind counts as a document */
 export function drawFiles(
   files: readonly PageFile[],
@@ -45,18 +58,7 @@ export function drawFiles(
 ): void {
   const rows = rowsOf(files, areDocuments);
   const list = requireElement('#files');
-  const word = checkWords.remove[language()];
-  const itemOf = ({ kind, label, name, isRemoved }: Row): HTMLElement => {
-    const remove = element('button', { type: 'button', 'aria-label': `${word}: ${name}` }, word);
-    remove.addEventListener('click', () => onRemove(isRemoved));
-    return element(
-      'li',
-      {},
-      element('span', { class: `kind ${kind}` }, label),
-      element('bdi', {}, name),
-      remove,
-    );
-  };
+  const itemOf = (row: Row): HTMLElement => fileItem(row, () => onRemove(row.isRemoved));
   const appendFrom = (start: number): void => {
     const end = start + ROWS_AT_A_TIME;
     list.append(...rows.slice(start, end).map(itemOf));

@@ -11,7 +11,6 @@ import { DAY, HOUR, MINUTE, NS_PER_MS, taiNs } from '#base/time/types.js';
 import { isDoubtsFile } from '#evidence/moment/files.js';
 import { encodeProofFile, nodeVerifier } from '#verifier/index.js';
 import type { BuiltIn } from '#verifier/pages/outcome.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { PooledEvidence } from '#evidence/proof/pool.js';
 import type { Present } from '#evidence/age/present.js';
@@ -24,7 +23,7 @@ import { RecordingScene } from '../../../support/evidence/stories/recording-stor
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
 import { onDate } from '../../../support/today.js';
-import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { askAudits, summaryOf, askPool } from '../../../support/evidence/asking.js';
 
 /** A TSA stamps invoice.txt between two audits. Each command runs on the date that the log has reached. */
@@ -151,7 +150,7 @@ test('the page ages a certificate and a bracket, and takes their doubts from a g
   log.wait(8n * DAY);
   writeFileSync(at('new.evidence'), await evidenceFileOf(log));
   const onPage = (names: readonly string[], builtIn: BuiltIn = {}) => {
-    const files = ['genesis', ...names].map((name) => recogniseOnPage(readFileSync(at(name))));
+    const files = ['genesis', ...names].map((name) => unnamed(readFileSync(at(name))));
     return answerNamed({ files, at: '', builtIn }, taiNs(log.cluster.now));
   };
   const withEvidence = { genesis: readFileSync(at('genesis')), evidence: readFileSync(at('new.evidence')) };
@@ -223,7 +222,7 @@ test('a new proof file settles an early bracket, and so does published evidence 
   t.deepEqual(outcomeOf(await verify('case.bracket')), [6, 'provisional', 'unsettled']);
   t.deepEqual(outcomeOf(await verify('case.bracket', 'invoice.txt.proof')), [0, 'yes', null]);
   const files = ['genesis', 'case.bracket', 'invoice.tsr', 'invoice.txt.proof'].map((name) =>
-    recogniseOnPage(readFileSync(at(name))),
+    unnamed(readFileSync(at(name))),
   );
   t.like(answerNamed({ files, at: '' }, taiNs(log.cluster.now)), { judged: { answer: 'yes' } });
 
@@ -238,9 +237,7 @@ test('a reader is told to wait for a date only until that date', async (t) => {
   log.stamp(at('.'), 'later');
   const advice = async (): Promise<readonly string[]> => {
     const unpublished = await offline('check', at('later.txt'), '--evidence', at('early.evidence'));
-    const files = ['genesis', 'later.tsr', 'early.evidence'].map((name) =>
-      recogniseOnPage(readFileSync(at(name))),
-    );
+    const files = ['genesis', 'later.tsr', 'early.evidence'].map((name) => unnamed(readFileSync(at(name))));
     const now = taiNs(log.cluster.now);
     return [unpublished.out, presentAnswer(answerNamed({ files, at: '' }, now), now).title.en];
   };

@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { anchorsFileFromLog } from '#operations/auditor/evidence/anchors.js';
 import { bytesOf } from '#base/bytes.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { HOUR, taiNs } from '#base/time/types.js';
@@ -102,10 +101,7 @@ test('cert verify and verify.html name the same outside time-stamp, and ask for 
   const verify = (...more: string[]) => taactl(['cert', 'verify', ...evidence, ...more]);
   const page = (...more: Uint8Array[]): string =>
     JSON.stringify(
-      presentAnswer(
-        answerNamed({ files: [genesisFile, ...files, ...more].map(recogniseOnPage), at }),
-        taiNs(0n),
-      ),
+      presentAnswer(answerNamed({ files: [genesisFile, ...files, ...more].map(unnamed), at }), taiNs(0n)),
     );
   const trusting = ['--tsa-roots', write('roots.pem', roots)];
 

@@ -6,8 +6,7 @@ import test from 'ava';
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
 import { encodePem } from '#platform/pki/pem.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { HOUR, MINUTE, taiNs } from '#base/time/types.js';
 import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import { anchorsInNote, withAnchorLine } from '#evidence/log/anchor-lines.js';
@@ -159,7 +158,7 @@ test('check --tsa-roots and the page name the outside date, from public files an
   const page = (kept: Uint8Array, outsideDateRoots: readonly Uint8Array[]) =>
     answerNamed(
       {
-        files: [scene.tsa.genesisFile, scene.token, kept].map(recogniseOnPage),
+        files: [scene.tsa.genesisFile, scene.token, kept].map(unnamed),
         at: '',
         outsideDateRoots,
       },
@@ -170,6 +169,5 @@ test('check --tsa-roots and the page name the outside date, from public files an
     t.like(page(kept, [first.root]), { verdict: { answer: 'yes' } });
     t.like(page(kept, [second.root]), { verdict: { answer: 'notShown' } });
   }
-  t.like(page(proof, []), { lack: 'readableRoots' });
   t.like(page((await scene.fetch()).bracket, [first.root]), { verdict: { answer: 'notShown' } });
 });

@@ -4,8 +4,7 @@ import test from 'ava';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { taiNs } from '#base/time/types.js';
 import { nodeVerifier, verifyCertificateBundle } from '#verifier/index.js';
@@ -198,7 +197,7 @@ test('a certificate by token says that there is no interlock, also in verify.htm
   const judged = audit.ok ? askCertificate(audit, [doubts], source.trust, nodeVerifier) : audit;
   if (!judged.ok) throw new Error(judged.message);
   t.regex(describeCertificate(judged).title.en, /^Yes, by spot checks: the certificate is genuine/);
-  const files = [source.genesisFile, receipt, doubts].map(recogniseOnPage);
+  const files = [source.genesisFile, receipt, doubts].map(unnamed);
   const page = JSON.stringify(presentAnswer(answerNamed({ files, at: '' }), taiNs(tsa.cluster.now)));
   t.regex(page, /By 2 RFC 3161 tokens with a resolution of 1(\.0+)?\ss, without interlock/);
   t.regex(page, /nothing stops it when an audit fails/);

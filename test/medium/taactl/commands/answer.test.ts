@@ -14,8 +14,7 @@ import * as api from '#console/view/tsas/evidence-api.js';
 import { answerView } from '#console/view/tsas/evidence.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { generateKey } from '#platform/pki/signer.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerForToken, answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerForToken, answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { taiNs } from '#base/time/types.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
@@ -144,7 +143,7 @@ test('each answer has its exit code, and the same first line and colour in the t
     }
     t.true((await onTerminal(args)).startsWith(`\x1b[1;${colour}m${line}\x1b[0m\n`));
     t.true((await onTerminal(args, { NO_COLOR: '1' })).startsWith(`${line}\n`));
-    const files = [genesis, bracket, given, ...(doubts === null ? [] : [doubts])].map(recogniseOnPage);
+    const files = [genesis, bracket, given, ...(doubts === null ? [] : [doubts])].map(unnamed);
     // On the page, a PDF is a document to check.
     if (files.some(({ kind }) => kind === 'document')) continue;
     const page = presentAnswer(answerNamed({ files, at: '' }), taiNs(0n));
@@ -318,7 +317,7 @@ test('cert get writes the files of a group and names their free text; cert verif
   );
   const onPage = (): string => {
     const names = readdirSync(file('.')).filter((name) => /^(contract|genesis)/.test(name));
-    const files = names.map((name) => recogniseOnPage(readFileSync(file(name))));
+    const files = names.map((name) => unnamed(readFileSync(file(name))));
     return answerForToken(presentAnswer(answerNamed({ files, at: '' }), taiNs(0n))).en;
   };
   t.regex(onPage(), /^Yes, by audits: /);

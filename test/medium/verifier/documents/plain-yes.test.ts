@@ -8,8 +8,7 @@ import { totalsLine } from '#verifier/documents/output/summary.js';
 import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/documents/output/report/check-report.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerForToken, answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerForToken, answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
 import { taiNs } from '#base/time/types.js';
@@ -157,7 +156,7 @@ for (const [kind, en, ja, jaAtClosing] of [
     const now = taiNs(scene.tsa.cluster.now);
     const { files: parts } = await scene.fetch();
     const titleOf = (given: readonly Uint8Array[], confirmed: boolean, at = ''): string => {
-      const files = [scene.tsa.genesisFile, ...given].map(recogniseOnPage);
+      const files = [scene.tsa.genesisFile, ...given].map(unnamed);
       const outcome = answerNamed({ files, at, confirmed }, now);
       return outcome.is === 'documents' ? '' : answerForToken(presentAnswer(outcome, now)).en;
     };

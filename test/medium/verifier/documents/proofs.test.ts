@@ -4,8 +4,7 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerForToken, answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerForToken, answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { DAY, taiNs } from '#base/time/types.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
@@ -194,8 +193,7 @@ test('verify.html answers for a token from its proof file, and asks for what is 
   const { token, tsa } = scene.idle(1);
   const titleOf = (files: readonly Uint8Array[], daysLater = 0n): string => {
     const now = taiNs(tsa.cluster.now + daysLater * DAY);
-    return answerForToken(presentAnswer(answerNamed({ files: files.map(recogniseOnPage), at: '' }, now), now))
-      .en;
+    return answerForToken(presentAnswer(answerNamed({ files: files.map(unnamed), at: '' }, now), now)).en;
   };
   for (const files of [await scene.files(), [evidence, list].map((path) => readFileSync(path))]) {
     const proof = encodeProofFile([{ token: scene.read, files }]);

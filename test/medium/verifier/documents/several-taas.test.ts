@@ -8,7 +8,7 @@ import type { CheckRecord } from '#verifier/documents/record.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
 import { answerRequest, type BuiltIn } from '#verifier/pages/outcome.js';
-import { readGivenFile, recogniseOnPage } from '#verifier/pages/given-files.js';
+import { readGivenFile } from '#verifier/pages/given-files.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { HOUR, NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
 import { decodeProofFile } from '#evidence/proof/file.js';
@@ -17,6 +17,7 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { replaced, type Files } from '../../../support/verifier/documents/documents.js';
 import { bothSides, MovedTsa, wholeMove, type Side } from '../../../support/verifier/documents/moved-tsa.js';
 import { taactlOnFirstDay as taactl } from '../../../support/today.js';
+import { unnamed } from '../../../support/verifier/pages/named-taas.js';
 
 const GENUINE = ['after', 'before', 'during', 'switched', 'switching'];
 const FORGED = ['forged-after', 'forged-before', 'forged-during'];
@@ -176,7 +177,7 @@ test('a page with two geneses answers for a token alone, and for the bracket of 
   const shown = (...files: readonly Uint8Array[]): string => {
     const now = taiNs(tsa.now);
     const builtIn = { genesis: Object.values(tsa.geneses) };
-    const request = { builtIn, files: [token, ...files].map(recogniseOnPage), at: '', published: '' };
+    const request = { builtIn, files: [token, ...files].map(unnamed), at: '', published: '' };
     const { title, lead, sections } = presentAnswer(answerRequest(request, now), now);
     const fingerprint = sections.at(-1)?.lines.at(-1)?.exact;
     return `${bothSides.find((side) => tsa.fingerprint(side) === fingerprint)} ${title.en} ${lead.en}`;

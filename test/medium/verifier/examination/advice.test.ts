@@ -12,6 +12,7 @@ import { wholeText } from '../../../support/verifier/pages/banners.js';
 import { readGivenFile } from '#verifier/pages/given-files.js';
 import { withFiles } from '#verifier/pages/same-names.js';
 import { proofFor } from '../../../support/answers/hostile-sender/dispute.js';
+import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { tokenOver, eachResult } from '../../../support/verifier/documents/documents.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 import { Reader, type NamedFiles } from '../../../support/verifier/interfaces.js';
@@ -99,7 +100,7 @@ test('an altered document with its own token and proof is sent back, and its rep
   const { reader, token, proof } = await story();
   t.regex(
     await leadOf(reader, { 'a.txt': second, 'a.tsr': token, 'a.txt.proof': proof }),
-    /ask the sender for the original.*press “Start again”/,
+    /Ask the sender for the original.*Press “Start again”/s,
   );
 });
 
@@ -248,12 +249,25 @@ test('nobody is asked for the original of a document whose date alone is in doub
   t.notRegex(lead, /original/);
 });
 
-test('the banner says that the own stamp file of a second supplier’s document may be missing', async (t) => {
-  const { reader, token } = await story();
-  const { banner } = await reader.checkOnPage({ 'a.txt': invoice, 'a.txt.tsr': token }, { 'a.txt': second });
+test('the banner of an altered document gives one short step, and leaves the guess about a mix-up to the details', async (t) => {
+  const { reader, secondToken } = await story();
+  const { banner } = await reader.checkOnPage({ 'a.txt': invoice, 'a.txt.tsr': secondToken });
   t.is(banner?.tone, 'bad');
-  t.regex(banner?.lead.en ?? '', /a \(2\)\.txt.: If the document’s own stamp file is missing/);
-  t.regex(banner?.lead.ja ?? '', /a \(2\)\.txt.：この文書のタイムスタンプのファイルを追加し忘れた/);
+  t.regex(banner?.lead.en ?? '', /a\.txt.: Ask the sender for the original with its stamp\.$/);
+  t.regex(banner?.lead.ja ?? '', /a\.txt.：原本とそのタイムスタンプを提供者に請求してください。$/);
+  t.regex(banner?.details?.[0]?.en ?? '', /If the document came with another one, add that/);
+});
+
+test('a saved page mentions roots if no evidence knows the TSA, also for a token alone', async (t) => {
+  const { reader, scene } = await story();
+  const token = tokenOver(invoice);
+  const ofDocument = await reader.checkOnPage({ 'a.txt': invoice, 'a.txt.tsr': token });
+  const ofToken = await reader.askPage({ 'a.tsr': token, 'tsa.evidence': await evidenceFileOf(scene.tsa) });
+  for (const { banner } of [ofDocument, ofToken]) {
+    t.regex(banner?.lead.en ?? '', /root certificate from its CA, never from the sender/);
+    t.regex(banner?.lead.ja ?? '', /ルート証明書を提供者からではなく認証局から/);
+    t.deepEqual(banner?.action, { is: 'showRoots' });
+  }
 });
 
 test('the banner does not count a stamp file as a document', async (t) => {

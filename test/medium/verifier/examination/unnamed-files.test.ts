@@ -9,7 +9,6 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { answerRequest } from '#verifier/pages/outcome.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { taactl } from '../../../support/taactl/run.js';
@@ -18,6 +17,7 @@ import { sample, tokenOver } from '../../../support/verifier/documents/documents
 import { zipOf } from '../../../support/verifier/documents/zip.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 import { Reader } from '../../../support/verifier/interfaces.js';
+import { unnamed } from '../../../support/verifier/pages/named-taas.js';
 
 const invoice = bytesOf('an invoice');
 
@@ -158,7 +158,7 @@ test.serial(
   async (t) => {
     const { scene, contents } = await story();
     for (const other of [contents["another TAA's genesis"], contents['a damaged genesis']]) {
-      const files = [other, scene.genesis, contents['a PDF']].map(recogniseOnPage);
+      const files = [other, scene.genesis, contents['a PDF']].map(unnamed);
       t.like(answerRequest({ files, at: '', published: scene.fingerprint }), {
         is: 'documents',
         trusted: { length: 1 },

@@ -3,15 +3,14 @@
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
-import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 
 /** @returns the headings of the page's sections, and its lines that state an offset */
 function pageFor({ tsa }: Scene, given: readonly Uint8Array[]) {
   const now = taiNs(tsa.cluster.now);
-  const files = [tsa.genesisFile, ...given].map((file) => recogniseOnPage(file));
+  const files = [tsa.genesisFile, ...given].map((file) => unnamed(file));
   const { sections } = presentAnswer(answerNamed({ files, at: '', builtIn: {} }, now), now);
   const texts = sections.flatMap(({ lines }) => lines.map(({ text }) => text.en));
   return {

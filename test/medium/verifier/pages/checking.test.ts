@@ -8,8 +8,8 @@ import type { CheckRecord } from '#verifier/documents/record.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
 import type { GivenFile } from '#verifier/pages/outcome.js';
-import { readGivenFile, readRoots, recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { readGivenFile } from '#verifier/pages/given-files.js';
+import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { bannerOfDocuments } from '#verifier/pages/banner/documents.js';
 import { savedPage } from '../../../support/verifier/pages/banners.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
@@ -114,7 +114,7 @@ test('the page does not pass over evidence in a folder that comes without a gene
 test('a token without its document keeps its answer beside a file that is set aside, and gets none beside a second question', async (t) => {
   const { genesis, evidence, list, token, now } = await sceneFor(t);
   const outcomeWith = (further: readonly GivenFile[], at = '') => {
-    const files = [...[genesis, evidence, list, token].map(recogniseOnPage), ...further];
+    const files = [...[genesis, evidence, list, token].map(unnamed), ...further];
     return answerNamed({ files, at }, now);
   };
   t.like(outcomeWith([]), { is: 'token', verdict: { basis: 'recorded' } });
@@ -122,21 +122,13 @@ test('a token without its document keeps its answer beside a file that is set as
     kind,
     bytes: new Uint8Array(0),
   }));
-  for (const file of [...damaged, recogniseOnPage(read(fixture('formats/doubts.cbor')))])
+  for (const file of [...damaged, unnamed(read(fixture('formats/doubts.cbor')))])
     t.like(outcomeWith([{ ...file, name: 'a.doubts' }]), {
       verdict: { basis: 'recorded' },
       setAside: [{ name: 'a.doubts' }],
     });
-  t.like(outcomeWith([recogniseOnPage(read(fixture('tokens/rsa.tsr')))]), { is: 'documents' });
+  t.like(outcomeWith([unnamed(read(fixture('tokens/rsa.tsr')))]), { is: 'documents' });
   t.like(outcomeWith([], '2026-12-23 00:06:23'), { lack: 'document' });
-});
-
-test('the roots for an outside date count only if each chosen file holds some', async (t) => {
-  const root = read(fixture('tokens/rsa.crt'));
-  const rootsIn = (...files: readonly Uint8Array[]) =>
-    readRoots(files.map((bytes) => fileOf('root.pem', bytes)));
-  t.is((await rootsIn(root)).length, 1);
-  t.deepEqual(await rootsIn(root, bytesOf('<html>Not found</html>')), []);
 });
 
 test('the report of the page states each end of the period that was checked', async (t) => {

@@ -2,6 +2,7 @@
 
 import { createHash, generateKeyPairSync, privateEncrypt, sign, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { Session } from 'node:inspector';
 import { ed25519, ED25519_TORSION_SUBGROUP } from '@noble/curves/ed25519.js';
 import { p256 } from '@noble/curves/nist.js';
 import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
@@ -84,6 +85,43 @@ for (const algorithm of algorithms)
     for (const [n, bad] of damaged(good).entries())
       t.deepEqual(both(algorithm, ...bad), [false, false], `damage ${n}`);
   });
+
+/** V8 counts the calls, because the library's objects are frozen. */
+function countCurveVerifications(work: () => void): number {
+  const session = new Session();
+  let count = 0;
+  session.connect();
+  session.post('Profiler.enable');
+  session.post('Profiler.startPreciseCoverage', { callCount: true });
+  session.post('Profiler.takePreciseCoverage');
+  work();
+  session.post('Profiler.takePreciseCoverage', (_error, { result }) => {
+    const functions = result.flatMap((script) => script.functions);
+    count = functions.find(({ functionName }) => functionName === 'isEcdsaSigned')?.ranges[0]?.count ?? 0;
+  });
+  session.disconnect();
+  return count;
+}
+
+test('a browser verifies the signature of a token once, however a check asks about it', (t) => {
+  const given = signed(generateKey('ecdsa-p256'), 'sha256');
+  const count = countCurveVerifications(() => {
+    t.true(ofBrowser.isTokenSigned('sha256', ...given));
+    t.true(ofBrowser.nodeVerifier.verify('ecdsa-p256-sha256', ...given));
+  });
+  t.is(count, 1);
+});
+
+test('a signature that is remembered for a token does not pass for evidence under a key of another kind', (t) => {
+  for (const [key, algorithm] of [
+    [generateKey('ecdsa-p384'), 'ecdsa-p256-sha256'],
+    [rsa(2048), 'rsa-pkcs1-sha256'],
+  ] as const) {
+    const given = signed(key, 'sha256');
+    t.true(ofBrowser.isTokenSigned('sha256', ...given));
+    t.deepEqual(both(algorithm, ...given), [false, false]);
+  }
+});
 
 test('tokens are verified alike with each hash and key that a TSA may have, and no weaker one', (t) => {
   const curve = (namedCurve: string): KeyObject => generateKeyPairSync('ec', { namedCurve }).privateKey;

@@ -8,8 +8,8 @@ import { bytesOf, hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { encodePem } from '#platform/pki/pem.js';
 import type { Presentation } from '#evidence/messages/text.js';
-import { readGivenFile, recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { readGivenFile } from '#verifier/pages/given-files.js';
+import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { withFiles } from '#verifier/pages/same-names.js';
 import { presentAnswer, fileHashSections } from '#verifier/pages/outcome-messages.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
@@ -34,7 +34,7 @@ const [first = bracket, next = bracket] = decodeBracket(bracket).receipts;
 const { certificate } = decodeReceipt(first);
 
 const findingOf = (files: readonly Uint8Array[], typed: { at?: string; published?: string } = {}) =>
-  answerNamed({ files: files.map(recogniseOnPage), at: '', ...typed });
+  answerNamed({ files: files.map(unnamed), at: '', ...typed });
 
 const wordsOf = ({ title, lead, sections }: Presentation, language: Language): string =>
   [title, lead, ...sections.flatMap(({ lines }) => lines.map(({ text }) => text))]
@@ -42,7 +42,7 @@ const wordsOf = ({ title, lead, sections }: Presentation, language: Language): s
     .join('\n');
 
 test('a damaged genesis, and the proof of another token, are each named as the wrong file', (t) => {
-  const named = (name: string, bytes: Uint8Array) => ({ ...recogniseOnPage(bytes), name });
+  const named = (name: string, bytes: Uint8Array) => ({ ...unnamed(bytes), name });
   const lackOf = (...files: ReturnType<typeof named>[]) => answerNamed({ files, at: '' });
   const proof = named('other.proof', golden('formats/proof/token.proof'));
   const damaged = named('genesis', genesis.subarray(0, 99));
@@ -72,7 +72,7 @@ test('files are recognised by what they hold, also as PEM', (t) => {
     new Uint8Array(0),
   ];
   t.deepEqual(
-    files.map((file) => recogniseOnPage(file).kind),
+    files.map((file) => unnamed(file).kind),
     ['genesis', 'bracket', 'receipt', 'certificate', 'certificate', 'token', 'token', 'roots', 'unknown'],
   );
 });
@@ -145,7 +145,7 @@ test('the SHA-256 of the genesis file is accepted and explained, and that of any
 test('a page with a genesis needs no other, and trusts no other', (t) => {
   const other = golden('formats/members-genesis.cbor');
   const on = (own: Uint8Array, ...files: readonly Uint8Array[]) =>
-    answerNamed({ builtIn: { genesis: own }, files: files.map(recogniseOnPage), at: '' });
+    answerNamed({ builtIn: { genesis: own }, files: files.map(unnamed), at: '' });
   for (const files of [[first], [first, genesis]])
     t.like(on(genesis, ...files), { is: 'certificate', trusted: { pinnedBy: 'page' } });
   t.like(on(other, first), { is: 'refused' });

@@ -5,8 +5,7 @@ import test from 'ava';
 import { bytesOf } from '#base/bytes.js';
 import { decodeSignedGenesis, encodeSignedGenesis } from '#evidence/genesis.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { verifyStatus, type PublicStatus } from '#verifier/pages/status.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { signingCluster } from '../../../support/verifier/pages/signed-status.js';
@@ -14,8 +13,7 @@ import { signingCluster } from '../../../support/verifier/pages/signed-status.js
 const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(`formats/${name}`)));
 
 test('a certificate is not shown as verified under an unsigned genesis, or beside the doubts of another TAA', (t) => {
-  const outcomeOf = (...files: readonly Uint8Array[]) =>
-    answerNamed({ files: files.map(recogniseOnPage), at: '' });
+  const outcomeOf = (...files: readonly Uint8Array[]) => answerNamed({ files: files.map(unnamed), at: '' });
   const genesis = golden('bracket-genesis.cbor');
   const [receipt = new Uint8Array(0)] = decodeBracket(golden('bracket.cbor')).receipts;
   const unsigned = encodeSignedGenesis({ ...decodeSignedGenesis(genesis), signatures: [] });

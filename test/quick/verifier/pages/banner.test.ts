@@ -92,7 +92,8 @@ test('an outside date under other roots than the chosen ones is not blamed on th
 test('the Japanese page names a failed file without the English detail', (t) => {
   const url = 'https://taa.example/evidence.index';
   const failure = { url, fault: { cause: 'unreachable', detail: 'nothing for 15 s' } } as const;
-  const offer = { of: 'evidence', lists: [], state: 'failed', failure } as const;
+  const wanted = { tokens: [], devices: [] };
+  const offer = { wanted, of: 'evidence', lists: [], state: 'failed', failure } as const;
   const [detail] = fetchStep({ ...savedPage, offer }, 'date')?.details ?? [];
   t.regex(detail?.en ?? '', /evidence\.index \(nothing for 15 s\)/);
   t.is(detail?.ja, `取得できなかったファイル：\u2068${url}\u2069`);

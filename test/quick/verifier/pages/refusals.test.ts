@@ -6,8 +6,7 @@ import { bytesOf } from '#base/bytes.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
 import type { VerifyOutcome, VerifyRequest } from '#verifier/pages/outcome.js';
-import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerNamed } from '../../../support/verifier/pages/named-taas.js';
+import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { signingCluster } from '../../../support/verifier/pages/signed-status.js';
 
@@ -17,7 +16,7 @@ const bracket = golden('formats/bracket.cbor');
 const [receipt = bracket] = decodeBracket(bracket).receipts;
 
 const outcomeOf = (files: readonly Uint8Array[], settings: Partial<VerifyRequest> = {}): VerifyOutcome =>
-  answerNamed({ files: files.map(recogniseOnPage), at: '', ...settings }, taiFromDate(1.8e12));
+  answerNamed({ files: files.map(unnamed), at: '', ...settings }, taiFromDate(1.8e12));
 
 test('the page refuses a status that was changed after it was signed', (t) => {
   const { genesisFile, signed } = signingCluster();

@@ -375,26 +375,24 @@ test.serial(
     const { page, says } = await openPage(t, true);
     const directory = directoryFor(t, 'taa-check-page-');
     const { scene, genuine, nowMs } = await recordedInvoice(directory, undefined, 11, true);
-    const give = (label: string, name: string, bytes: Uint8Array) =>
-      page
-        .getByLabel(label)
-        .setInputFiles({ name, mimeType: 'application/octet-stream', buffer: Buffer.from(bytes) });
+    const give = (field: string, name: string, bytes: Uint8Array) =>
+      page.setInputFiles(field, { name, mimeType: 'application/octet-stream', buffer: Buffer.from(bytes) });
     const { proof: doubted } = await forked({ original: [doubt] }, scene);
     writeFileSync(join(directory, 'verify.html'), checkPage({ genesis: scene.tsa.genesisFile }));
     await page.clock.setFixedTime(nowMs + DAY_MS);
     await page.goto(pathToFileURL(join(directory, 'verify.html')).href);
     await page.getByLabel('Choose files').setInputFiles(genuine);
-    await give('Choose files', 'genuine.pdf.proof', await proofOf(scene));
+    await give('#chosen', 'genuine.pdf.proof', await proofOf(scene));
     await says('1 document: 1 Yes, by audits');
     await page.getByText('More options').click();
-    await give('Demand an outside date', 'second.crt', second.root);
+    await give('#outside', 'second.crt', second.root);
     await says(/1 document: 1 Not shown\.\s.*You have chosen roots at “Demand an outside date”/);
-    await give('Demand an outside date', 'genesis', scene.tsa.genesisFile);
-    await says('The file of roots holds no certificate');
-    await give('Demand an outside date', 'first.crt', first.root);
+    await give('#outside', 'genesis', scene.tsa.genesisFile);
+    await says('No root was added');
+    await give('#outside', 'first.crt', first.root);
     await says(/on record by 2026-12-23 .*First/);
     await says('1 document: 1 Yes, by audits');
-    await give('Choose files', 'earlier.proof', doubted);
+    await give('#chosen', 'earlier.proof', doubted);
     await says('1 document: 1 In doubt');
     t.regex(await page.locator('#remarks').innerText(), /lists of doubts that contradict each other/);
     t.deepEqual(await barriersOf(page), []);

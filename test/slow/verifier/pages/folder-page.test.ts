@@ -1,5 +1,6 @@
 /** Tests checking documents on the verification page that serves all TSAs of a published folder, in a real browser. */
 
+import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -64,7 +65,7 @@ async function visitFolder(t: ExecutionContext) {
 test.serial(
   "the folder's page fetches nothing before a click, and all that an invoice needs after one",
   async (t) => {
-    const { invoice, list, site, page, give, says, button } = await visitFolder(t);
+    const { invoice, list, site, page, give, says } = await visitFolder(t);
     await give({ 'invoice.pdf': invoice });
     await says('One more step');
     await says('the TSAs and the hours of your stamps');
@@ -74,7 +75,6 @@ test.serial(
     await page.getByRole('button', { name: '証拠を取得' }).click();
     await says('すべての文書について、変更がないことと時刻を確認できました');
     t.deepEqual(site.takeRequests(), [INDEX, EVIDENCE, list.name]);
-    t.false(await button.isVisible());
     t.deepEqual(await barriersOf(page), []);
   },
 );
@@ -99,7 +99,10 @@ test.serial(
     site.files.set(list.name, list.bytes);
     await button.click();
     await says('1 document: 1 Yes');
-    t.deepEqual(site.takeRequests(), [INDEX, EVIDENCE, EVIDENCE, list.name, INDEX, list.name, list.name]);
+    t.deepEqual(
+      site.takeRequests().filter((name) => name !== EVIDENCE),
+      [INDEX, list.name, INDEX, list.name, list.name],
+    );
   },
 );
 
@@ -289,8 +292,8 @@ test.serial(
     await button.click();
     await says('1 No evidence');
     t.regex(
-      await page.locator('#remarks').innerText(),
-      /root certificate that you trust, under “More options”/,
+      await page.locator('#verdict').innerText(),
+      /root certificate from its CA, never from the sender, and give it under “More options”/,
     );
   },
 );
@@ -307,7 +310,6 @@ test.serial("after outdated evidence, the folder's page can fetch again at once"
   await button.click();
   await page.locator('#verdict.good').waitFor();
   t.notRegex(await page.locator('main').innerText(), /has not been renewed/);
-  t.false(await button.isVisible());
 });
 
 test.serial(
@@ -326,3 +328,52 @@ test.serial(
     t.regex(await page.locator('#lists').innerText(), /ネットワークの管理者/);
   },
 );
+
+test.serial("the folder's page can fetch again at once, and the keyboard keeps its place", async (t) => {
+  const { tsa, invoice, site, page, give, says, button } = await visitFolder(t);
+  await give({ 'invoice.pdf': invoice });
+  await says('One more step');
+  await button.press('Enter');
+  await says('1 document: 1 Yes');
+  t.is(await page.evaluate('document.activeElement.id'), 'verdict');
+  tsa.doubtLastToken();
+  site.files.set(EVIDENCE, await evidenceFileOf(tsa.tsa));
+  await page.keyboard.press('Tab');
+  await page.keyboard.press('Enter');
+  await says('1 document: 1 In doubt');
+});
+
+test.serial(
+  'a document in doubt is not told to fetch again a list that the server has refused',
+  async (t) => {
+    const { tsa, invoice, list, site, page, give, says, button } = await visitFolder(t);
+    tsa.idle(10).reportTheft();
+    site.files.set(EVIDENCE, await evidenceFileOf(tsa.tsa));
+    site.files.set(list.name, 403);
+    await page.clock.setFixedTime(tsa.now);
+    await give({ 'invoice.pdf': invoice });
+    await button.click();
+    await says(/1 In doubt\.\s+.invoice\.pdf.: The server has no record .*HTTP 403.*ask the sender/);
+    t.notRegex(await page.locator('main').innerText(), /try again/);
+  },
+);
+
+test.serial('the printed report names a failure of the server, and no button', async (t) => {
+  const { invoice, token, site, page, give, says, button } = await visitFolder(t);
+  site.files.set(EVIDENCE, 500);
+  const altered = { 'contract.txt': bytesOf('another contract'), 'contract.txt.tsr': token };
+  await give({ 'invoice.pdf': invoice, 'note.txt': bytesOf('a note'), ...altered });
+  await button.click();
+  await says('HTTP 500');
+  for (const [language, facts, buttons] of [
+    ['ja', /HTTP500.*改変.*contract\.txt/, /押し|「(外す|ファイルを選択|証拠を取得)」/],
+    ['en', /HTTP500.*Altered.*contract\.txt/, /[Pp]ress“|“(Remove|Choose|Fetch)/],
+  ] as const) {
+    await page.locator(`nav [lang=${language}]`).click();
+    await page.locator(`html[lang=${language}]`).waitFor();
+    const printed = execFileSync('pdftotext', ['-', '-'], { input: await page.pdf(), encoding: 'utf8' });
+    t.regex(printed.replaceAll(/\s/g, ''), facts);
+    t.notRegex(printed.replaceAll(/\s/g, ''), buttons);
+    t.regex((await page.locator('#remarks').innerText()).replaceAll(/\s/g, ''), buttons);
+  }
+});
