@@ -32,14 +32,13 @@ import { print, ratiosTo } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
 import { measureByAddress, measureOnPage } from './by-address.js';
 import { measureFresh } from './fresh.js';
+import { invoiceFiller, writePdfs } from './pdfs.js';
 import { measureScattered } from './scattered.js';
 import { TAACTL, timed, timedCheck, timedScript } from './timed.js';
 import { measureValidity } from './validity.js';
 
 const USAGE =
   '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720, --fresh-files 2000, --address-hours 500, --page-hours 500, --roots-files 200 (0 leaves a part out), --rounds 3 (of those three), --pyhanko PYTHON, --delay 0 (such as 0,10), --beside CHECKOUT, --dir /var/tmp';
-/** With the invoice and its stamp, this makes 100 kB. */
-const invoiceFiller = (): string => randomBytes(68_100).toString('base64');
 /** Three certificates, an OCSP response and a revocation list. */
 const VALIDATION_BYTES = [1_500, 1_500, 1_500, 2_000, 20_000];
 const MONTH_ROUNDS = 5;
@@ -237,16 +236,6 @@ async function serveMonth(
     print({ bench: 'check', of: 'a month in a cluster', files, isRecording, ...figures });
     return figures;
   };
-}
-
-async function writePdfs(
-  folder: string,
-  count: number,
-  ask: Parameters<typeof stampedPdf>[0],
-): Promise<void> {
-  mkdirSync(folder, { recursive: true });
-  for (let n = 0; n < count; n++)
-    writeFileSync(join(folder, `${n}.pdf`), (await stampedPdf(ask, invoiceFiller())) ?? '');
 }
 
 /**

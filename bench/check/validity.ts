@@ -1,6 +1,6 @@
 /** `taactl check --roots` beside pyHanko, on the same PDFs with the same roots and CRLs, and then alone with a very long CRL. All seconds are processor time. */
 
-import { generateKeyPairSync, randomBytes } from 'node:crypto';
+import { generateKeyPairSync } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DAY_S } from '#base/time/types.js';
@@ -10,11 +10,10 @@ import { invoiceOf } from '../../test/support/verifier/validity.js';
 import { BenchError } from '../support/errors.js';
 import { print, ratiosTo } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
+import { invoiceFiller } from './pdfs.js';
 import { TAACTL, timed, timedScript } from './timed.js';
 
 const CRL_ENTRIES = { usual: 100, long: 100_000 } as const;
-/** With the invoice and its stamp, this makes 100 kB. */
-const FILLER_BYTES = 68_100;
 
 /** @param python an interpreter that has pyHanko; empty to leave pyHanko out */
 export async function measureValidity(
@@ -32,7 +31,7 @@ export async function measureValidity(
   const documents = join(folder, 'documents');
   mkdirSync(documents, { recursive: true });
   for (let n = 0; n < files; n++) {
-    const pdf = await invoiceOf(unit, now - 2 * DAY_S, randomBytes(FILLER_BYTES).toString('base64'));
+    const pdf = await invoiceOf(unit, now - 2 * DAY_S, invoiceFiller());
     writeFileSync(join(documents, `${n}.pdf`), pdf);
   }
   const write = (name: string, contents: string | Uint8Array): string => {

@@ -14,7 +14,7 @@ import { cpuSeconds } from '../support/machine.js';
 import { residentMiB } from '../support/process-memory.js';
 import { growToTsas } from './administration.js';
 import { countGoodAnswers } from './check.js';
-import { differentDocuments } from './documents.js';
+import { differentDocuments, identicalDocuments } from './documents.js';
 import type { Cost, Trial } from './trial.js';
 
 /** Even a build whose cost is quadratic must get its figure. */
@@ -71,6 +71,12 @@ export async function checkFolderOnPage(trial: Trial, count: number): Promise<Co
   return checkOnPage(trial, { genesis: readFileSync(genesis) }, (page) =>
     page.setInputFiles('#folder', path),
   );
+}
+
+export async function checkIdenticalOnPage(trial: Trial, count: number): Promise<Cost> {
+  const { path, genesis, evidence } = await identicalDocuments(trial, count);
+  const builtIn = { genesis: readFileSync(genesis), evidence: readFileSync(evidence) };
+  return checkOnPage(trial, builtIn, (page) => page.setInputFiles('#folder', path));
 }
 
 /** Different PDFs that are all called `invoice.pdf`, as when they are dragged from the results of a search. */

@@ -6,7 +6,7 @@ import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { coveredTsa } from '../../test/support/evidence/covered-tsa.js';
 import { tokenOver } from '../../test/support/verifier/documents/documents.js';
 import { withStamp } from '../../test/support/verifier/documents/pdf-updates.js';
-import { stampAtCluster, type Documents } from './documents.js';
+import { stampAtCluster, type CoveredDocuments, type Documents } from './documents.js';
 import type { Cost, Trial } from './trial.js';
 
 /** How many documents the totals count, if all have a good answer. */
@@ -15,6 +15,18 @@ export const countGoodAnswers = (text: string): number =>
 
 export async function checkOffline(trial: Trial, { path, genesis }: Documents): Promise<Cost> {
   const run = await trial.taactl('check', path, '--genesis', genesis);
+  return { ...run, done: countGoodAnswers(run.output) };
+}
+
+export async function checkWithEvidenceFile(trial: Trial, input: CoveredDocuments): Promise<Cost> {
+  const run = await trial.taactl(
+    'check',
+    input.path,
+    '--evidence',
+    input.evidence,
+    '--genesis',
+    input.genesis,
+  );
   return { ...run, done: countGoodAnswers(run.output) };
 }
 

@@ -6,10 +6,12 @@ import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
 import { DAY, NS_PER_MS, NS_PER_S, type TaiNs } from '#base/time/types.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { TIMEOUT_MS, until } from '../../test/support/cluster/until.js';
+import { coveredTsa, type CoveredTsa } from '../../test/support/evidence/covered-tsa.js';
 import { addOldDoubts } from '../../test/support/evidence/old-doubts.js';
 import { LongLog } from '../../test/support/evidence/long-log.js';
 import { requestFor } from '../../test/support/verifier/documents/documents.js';
 import { zipOf } from '../../test/support/verifier/documents/zip.js';
+import { writePdfs } from '../check/pdfs.js';
 import { TAACTL, timed } from '../check/timed.js';
 import { registerUnit } from '../support/production.js';
 import type { Trial } from './trial.js';
@@ -22,6 +24,10 @@ export interface Documents {
   /** The folder or the file to check. */
   readonly path: string;
   readonly genesis: string;
+}
+
+export interface CoveredDocuments extends Documents {
+  readonly evidence: string;
 }
 
 /** Different documents, each with its token and its proof file. @param doubts about earlier times, which each proof file lists */
@@ -43,6 +49,38 @@ export async function copiesOfDocument(trial: Trial, count: number): Promise<Doc
     for (let n = 0; n < count; n++) cpSync(original, join(folder, `customer-${n}`), { recursive: true });
   });
   return { path, genesis };
+}
+
+/** PDFs of 100 kB, and the evidence file that covers their stamps. */
+export function coveredPdfs(trial: Trial, count: number): Promise<CoveredDocuments> {
+  return withEvidenceFile(trial, `pdfs-${count}`, (folder, { ask }) => writePdfs(folder, count, ask));
+}
+
+/** One text under many names. Every second copy has a token of its own, and the others borrow one. */
+export function identicalDocuments(trial: Trial, count: number): Promise<CoveredDocuments> {
+  return withEvidenceFile(trial, `identical-${count}`, (folder, { ask }) => {
+    const text = Buffer.from('our terms of business');
+    mkdirSync(folder);
+    for (let n = 0; n < count; n++) {
+      writeFileSync(join(folder, `${n}.txt`), text);
+      if (n % 2 === 0) writeFileSync(join(folder, `${n}.txt.tsr`), ask(requestFor(text)));
+    }
+  });
+}
+
+async function withEvidenceFile(
+  trial: Trial,
+  name: string,
+  write: (folder: string, tsa: CoveredTsa) => void | Promise<void>,
+): Promise<CoveredDocuments> {
+  const folder = await trial.input(name, async (into) =>
+    write(join(into, 'documents'), await coveredTsa(into)),
+  );
+  return {
+    path: join(folder, 'documents'),
+    genesis: join(folder, 'genesis'),
+    evidence: join(folder, 'tsa.evidence'),
+  };
 }
 
 function stampedOnce(trial: Trial, count: number, doubts = 0): Promise<string> {

@@ -8,7 +8,7 @@ import { requestFor } from '../../test/support/verifier/documents/documents.js';
 import { checkOnPage } from './browser.js';
 import { checkOffline, countGoodAnswers } from './check.js';
 import { differentDocuments } from './documents.js';
-import { useVerifier } from './libraries.js';
+import { checkInvoices, useVerifier } from './libraries.js';
 import type { Cost, Trial } from './trial.js';
 
 const TSAS = 60;
@@ -136,5 +136,12 @@ export const PAIRS: readonly Pair[] = [
     maxRatio: 2,
     measure: async (trial, count, isCheap) =>
       checkOffline(trial, await differentDocuments(trial, count, isCheap ? 0 : DOUBTS)),
+  },
+  {
+    name: 'library-invoices',
+    documents: 1_000,
+    cases: ['a hash and a signature', 'checkDocument'],
+    maxRatio: 6,
+    measure: checkInvoices,
   },
 ];

@@ -6,22 +6,41 @@ import { serialize } from 'node:v8';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { timedScript } from '../check/timed.js';
 import { registerUnit } from '../support/production.js';
-import { differentDocuments } from './documents.js';
+import { coveredPdfs, differentDocuments } from './documents.js';
 import type { Intake } from './intake-program.js';
-import type { Cost, Trial } from './trial.js';
+import type { Invoices } from './invoice-program.js';
+import type { Cost, Run, Trial } from './trial.js';
 import type { Tsa } from './tsa-program.js';
 
-async function runProgram(trial: Trial, name: string, task: Intake | Tsa): Promise<Cost> {
+function runProgram(trial: Trial, name: string, task: Intake | Invoices | Tsa): Promise<Run> {
   const file = join(trial.folder, 'task');
   writeFileSync(file, serialize(task));
-  const { output, ...usage } = await timedScript(join(import.meta.dirname, name), [file]);
-  return { ...usage, done: Number(output) };
+  return timedScript(join(import.meta.dirname, name), [file]);
 }
 
-export function useVerifier(trial: Trial, task: Omit<Intake, 'library' | 'fingerprint'>): Promise<Cost> {
-  const library = join(trial.build.root, 'dist/src/verifier/index.js');
-  const { fingerprint } = hashGenesisFile(readFileSync(task.genesis));
-  return runProgram(trial, 'intake-program.js', { ...task, library, fingerprint });
+const costOf = ({ output, ...usage }: Run): Cost => ({ ...usage, done: Number(output) });
+
+const verifierOf = (trial: Trial, genesis: string): Pick<Intake, 'library' | 'fingerprint'> => ({
+  library: join(trial.build.root, 'dist/src/verifier/index.js'),
+  fingerprint: hashGenesisFile(readFileSync(genesis)).fingerprint,
+});
+
+export async function useVerifier(
+  trial: Trial,
+  task: Omit<Intake, 'library' | 'fingerprint'>,
+): Promise<Cost> {
+  return costOf(
+    await runProgram(trial, 'intake-program.js', { ...task, ...verifierOf(trial, task.genesis) }),
+  );
+}
+
+/** Without the start of the program, and without the reading of files. */
+export async function checkInvoices(trial: Trial, count: number, isYardstick: boolean): Promise<Cost> {
+  const { path, genesis, evidence } = await coveredPdfs(trial, 2 * count);
+  const task = { isYardstick, count, folder: path, genesis, evidence, ...verifierOf(trial, genesis) };
+  const { output, peakMiB } = await runProgram(trial, 'invoice-program.js', task);
+  const [done = 0, cpuSeconds = NaN] = output.split(' ').map(Number);
+  return { done, cpuSeconds, peakMiB };
 }
 
 export const useLibrary =
@@ -46,5 +65,5 @@ export const useSdk =
     };
     const unit = { certificate, root, key: key.export({ type: 'pkcs8', format: 'pem' }) };
     const task = { work, count, sdk: trial.build.sdk, options, unit };
-    return trial.withNodes(() => runProgram(trial, 'tsa-program.js', task));
+    return costOf(await trial.withNodes(() => runProgram(trial, 'tsa-program.js', task)));
   };

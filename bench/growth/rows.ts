@@ -1,15 +1,23 @@
 /** The features whose input can grow. Ten times the usual size is within each feature's stated limit. */
 
 import { addUnit, importRegister, listTsas } from './administration.js';
-import { checkFolderOnPage, checkNamesakesOnPage, openConsole } from './browser.js';
+import { checkFolderOnPage, checkIdenticalOnPage, checkNamesakesOnPage, openConsole } from './browser.js';
+import { checkWithCertificates } from './certificates.js';
 import {
   checkAlteredText,
   checkAndSaveProofs,
   checkOffline,
   checkPdfWithStamps,
   checkWithDetails,
+  checkWithEvidenceFile,
 } from './check.js';
-import { copiesOfDocument, differentDocuments, zippedDocuments } from './documents.js';
+import {
+  copiesOfDocument,
+  coveredPdfs,
+  differentDocuments,
+  identicalDocuments,
+  zippedDocuments,
+} from './documents.js';
 import { useLibrary, useSdk } from './libraries.js';
 import { getReport, verifyLog, verifyReport } from './logs.js';
 import type { Cost, Trial } from './trial.js';
@@ -47,6 +55,19 @@ export const ROWS: readonly Row[] = [
     measure: async (trial, size) => checkOffline(trial, await copiesOfDocument(trial, size)),
   },
   {
+    name: 'check-identical',
+    counts: 'documents',
+    usual: 150,
+    measure: async (trial, size) => checkWithEvidenceFile(trial, await identicalDocuments(trial, size)),
+  },
+  {
+    name: 'check-invoices',
+    counts: 'documents',
+    usual: 200,
+    measure: async (trial, size) => checkWithEvidenceFile(trial, await coveredPdfs(trial, size)),
+  },
+  { name: 'check-certificates', counts: 'documents', usual: 200, measure: checkWithCertificates },
+  {
     name: 'check-details',
     counts: 'documents',
     usual: 100,
@@ -83,6 +104,7 @@ export const ROWS: readonly Row[] = [
     needs: VERIFIER,
   },
   { name: 'page-folder', counts: 'documents', usual: 100, measure: checkFolderOnPage },
+  { name: 'page-identical', counts: 'documents', usual: 150, measure: checkIdenticalOnPage },
   {
     name: 'page-namesakes',
     counts: 'documents',
