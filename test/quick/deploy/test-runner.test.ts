@@ -56,12 +56,10 @@ test('the run with every seed takes a file whose sample a helper draws, and no f
   t.false(files.includes('test/quick/base/loopback.test.ts'));
 });
 
-test('every promise in the table of testing.md names a test that .ci/run runs', async (t) => {
+test('every promise in the table of promises.md names a test that .ci/run runs', async (t) => {
   const { selections } = await plan();
   const run = [...selections.quick(), ...selections.core()];
-  const [, table = ''] = readFileSync(join(root, 'docs/internals/testing.md'), 'utf8').split(
-    /^## (?:Promises and their tests|Checks of a change)$/m,
-  );
+  const table = readFileSync(join(root, 'docs/internals/promises.md'), 'utf8');
   const rows = table.split('\n').filter((line) => line.includes('.test.ts)'));
   t.true(rows.length > 30);
   t.deepEqual(
