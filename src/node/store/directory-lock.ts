@@ -1,8 +1,7 @@
 /** Restricts a data directory to its owner's account, and to one process at a time. */
 
-import { readdir, rm, rmdir, stat } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { codeOf } from '#base/thrown.js';
 import { makeDirectory } from '#platform/files/atomic-file.js';
 import { unusable, type DirectoryLayout } from './directory-files.js';
@@ -55,10 +54,7 @@ export async function explainLockFailure<T>(layout: DirectoryLayout, opening: Pr
  */
 export async function withLock<T>(location: string, busy: string, work: () => Promise<T>): Promise<T> {
   await makeDirectory(location);
-  const lock = await lockAt(location).catch((error: unknown) => {
-    if (codeOf(error) !== 'STORAGE_LOCKED') throw error;
-    throw new StoreError('DIRECTORY_LOCKED', busy, 'Wait until that has ended', error);
-  });
+  const lock = await takeLock(location, busy);
   try {
     return await work();
   } finally {
@@ -66,30 +62,12 @@ export async function withLock<T>(location: string, busy: string, work: () => Pr
   }
 }
 
-/**
- * As `withLock`, in a folder that holds only plain files, such as an archive. The files of the lock are removed while it is held, so they
- * are never those of the next writer. FUSE and NFS keep an open file under a hidden name until shortly after it is closed, and only then
- * can the folder of the lock go. A folder that stays is harmless.
- */
-export async function withTemporaryLock<T>(
-  location: string,
-  busy: string,
-  work: () => Promise<T>,
-): Promise<T> {
-  const removal = { isPending: false };
-  const remove = () => rm(location, { recursive: true, force: true }).catch(() => (removal.isPending = true));
-  try {
-    return await withLock(location, busy, () => work().finally(remove));
-  } finally {
-    for (let attempt = 0; removal.isPending && attempt < 10; attempt++) {
-      await delay(20 * attempt);
-      removal.isPending = await rmdir(location).then(
-        () => false,
-        () => true,
-      );
-    }
-  }
-}
+/** As `withLock`, for a caller that closes the database itself. The location must exist. */
+export const takeLock = (location: string, busy: string): Promise<KeyValueStore> =>
+  lockAt(location).catch((error: unknown) => {
+    if (codeOf(error) !== 'STORAGE_LOCKED') throw error;
+    throw new StoreError('DIRECTORY_LOCKED', busy, 'Wait until that has ended', error);
+  });
 
 async function lockAt(location: string): Promise<KeyValueStore> {
   const open = async (): Promise<KeyValueStore> => openKeyValueStore(await engineAt('leveldb', location));

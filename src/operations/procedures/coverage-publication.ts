@@ -12,7 +12,7 @@ import { ProofError } from '../auditor/evidence/leaf-proof.js';
 import { bytesOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { makePublicDirectory, writePublicFile } from '#platform/files/atomic-file.js';
-import { withTemporaryLock } from '#node/store/directory-lock.js';
+import { withTemporaryLock } from '#node/store/temporary-lock.js';
 import { fetchClosing, type ClosedCluster } from '../cluster-client/closing.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';

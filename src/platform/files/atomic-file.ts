@@ -79,7 +79,7 @@ function temporaryPathOf(path: string): string {
 }
 
 /** A medium with FAT and many network drives have no modes, only root gives a file away, and a container may lack the owner's id. */
-async function unlessRefused(change: Promise<void>): Promise<void> {
+export async function unlessRefused(change: Promise<void>): Promise<void> {
   try {
     await change;
   } catch (error) {

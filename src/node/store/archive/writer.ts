@@ -18,7 +18,7 @@ import {
 } from '#platform/files/atomic-file.js';
 import { isDiskFull } from '#platform/files/disk-full.js';
 import { isSystemEntry, listDirectory, removeSaltedFiles } from '../backup/files.js';
-import { withTemporaryLock } from '../directory-lock.js';
+import { withTemporaryLock } from '../temporary-lock.js';
 import { StoreError } from '../errors.js';
 import { enclosures } from './enclosures.js';
 import {
