@@ -412,7 +412,7 @@ groups:
           summary: 'The last {{ $labels.kind }} backup of {{ $labels.instance }} is more than two days old. Check taad-backup.timer there.'
           runbook: docs/reference/findings.md#backups
 
-      # The timer runs every four hours, so one run may fail. A publication that nobody watches counts as out of date.
+      # The timer publishes in full every four hours, so one run may fail. A publication that nobody watches counts as out of date.
       - alert: TaaPublicEvidenceStale
         expr: >-
           max by (job) (taa_audit_public_devices) > 0 unless on (job) label_replace(

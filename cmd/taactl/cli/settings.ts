@@ -279,6 +279,8 @@ interface ConnectedToEach extends ClusterAccess {
   readonly only: (endpoint: Endpoint) => Connection;
   /** From now on, `connection` follows changes of the members, unless all configured endpoints have names. */
   readonly follow: () => void;
+  /** Where taactl keeps what it learns about this cluster. It may not exist yet. */
+  readonly stateDirectory: string;
 }
 
 /** The refusal of a key in the clear outside a laboratory. */
@@ -376,6 +378,7 @@ export async function withConnection<T>(
     const result = await work({
       connection,
       credentials,
+      stateDirectory: own.directory,
       follow,
       only: (endpoint) => connect([endpoint]).forTask({ isLocal: true }),
     });

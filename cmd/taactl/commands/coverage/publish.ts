@@ -3,7 +3,7 @@
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import type { Publication } from '#operations/procedures/coverage-publication.js';
-import { requiredString } from '../../../shared/options.js';
+import { flag, requiredString } from '../../../shared/options.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { print, requireSetting, resolveFlags, warnerOf, withConnection } from '../../cli/settings.js';
@@ -13,19 +13,27 @@ export const publishCommand = command(
   {
     summary: 'Write the public evidence file and page of each TSA for a web server',
     details:
-      "Only TSAs that have opted in are published, and their hourly token lists only with a consent of their own. A holder then needs only the folder's address and the TAA's fingerprint. Run this command every few hours.",
+      "Only TSAs that have opted in are published, and their hourly token lists only with a consent of their own. A holder then needs only the folder's address and the TAA's fingerprint. Run this command with --if-due every five minutes.",
     examples: ['taactl coverage publish --genesis genesis --out /var/www/taa/evidence'],
     readsGenesis: true,
   },
   (sub) =>
-    sub.option(
-      'out',
-      requiredString(
-        'directory; genesis, evidence.index, check.html, and NAME.html and NAME.evidence of each TSA in it are replaced',
+    sub
+      .option(
+        'out',
+        requiredString(
+          'directory; genesis, evidence.index, check.html, and NAME.html and NAME.evidence of each TSA in it are replaced',
+        ),
+      )
+      .option(
+        'if-due',
+        flag(
+          'publish only if the doubts or the names in the directory have changed, or the last attempt with this option is four hours old',
+        ),
       ),
-    ),
   async (flags, session) => {
     const { publishCoverage } = await import('#operations/procedures/coverage-publication.js');
+    const { publishIfDue } = await import('#operations/procedures/due-publication.js');
     const { EvidenceKept } = await import('#operations/procedures/published-files.js');
     const path = requireSetting(resolveFlags(flags, session), 'genesis', 'it is built into the pages');
     const { genesis } = readGenesisFile(path);
@@ -34,16 +42,29 @@ export const publishCommand = command(
     const publication = await withConnection(
       flags,
       session,
-      async ({ connection, credentials: { identity } }) => {
-        // Reading needs no registration, so a timer would work until the day on which its certificate ends.
-        const { people } = (await connection.call('ListPeople', {})).value;
-        if (!people.some(({ name, role }) => name === identity.name && role === identity.role))
-          warn(
-            `${identity.name} is not registered, so its certificate is neither listed by taactl expiry nor renewed; have it registered with taactl person register`,
-          );
-        return publishCoverage(connection, site);
+      async ({ connection, credentials: { identity }, stateDirectory }) => {
+        const publish = async (): Promise<Publication> => {
+          // Reading needs no registration, so a timer would work until the day on which its certificate ends.
+          const { people } = (await connection.call('ListPeople', {})).value;
+          if (!people.some(({ name, role }) => name === identity.name && role === identity.role))
+            warn(
+              `${identity.name} is not registered, so its certificate is neither listed by taactl expiry nor renewed; have it registered with taactl person register`,
+            );
+          return publishCoverage(connection, site);
+        };
+        const options = { directory: site.directory, stateDirectory, warn };
+        return flags.ifDue ? publishIfDue(connection, options, publish) : publish();
       },
     );
+    if (publication === null) {
+      print(
+        session,
+        flags,
+        { published: [], skipped: true },
+        () => 'Nothing is due, so no file was replaced.\n',
+      );
+      return;
+    }
     const { published, removed, refused, possiblyOld, isComplete } = publication;
     const failure = refused.find(({ error }) => !(error instanceof EvidenceKept))?.error;
     for (const { name, error } of refused) {
