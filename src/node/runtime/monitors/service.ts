@@ -112,8 +112,10 @@ export class ServiceMonitor {
     return reach.filter((counts) => isUnreachable(counts, connected)).map(({ node }) => node);
   }
 
+  /** The node has stopped by now, and its next process will not apply the last shutdowns again. */
   close(): void {
     this.#cancel();
+    this.#noteAppliedShutDowns();
   }
 
   #leases(now: bigint): readonly DeviceLease[] {
@@ -155,14 +157,25 @@ export class ServiceMonitor {
     const now = this.#now();
     // A node that is cut off sees every lease end, although the other nodes may renew them.
     const isBehind = core.impairments().some((reason) => BEHIND.includes(reason));
-    if (isBehind || replication.impairment !== null) this.#lostSince = null;
-    else if (!core.work().apply.isWaiting) this.#judge(now);
+    if (isBehind || replication.impairment !== null) {
+      this.#lostSince = null;
+      this.#noteAppliedShutDowns();
+    } else if (!core.work().apply.isWaiting) this.#judge(now);
+  }
+
+  /** For a node that cannot judge the service. Unless it has applied a shutdown or a session, its state may be older than its notes. */
+  #noteAppliedShutDowns(): void {
+    if (this.#options.core.shutDowns.size > 0) this.#noteShutDowns(this.#leases(this.#now()));
+  }
+
+  #noteShutDowns(leases: readonly DeviceLease[]): void {
+    this.#shutDowns.update(leases, (running, at) => this.#findLoss(running, at) !== null);
   }
 
   #judge(now: bigint): void {
     const { core, findings } = this.#options;
     const all = this.#leases(now);
-    this.#shutDowns.update(all, (running, at) => this.#findLoss(running, at) !== null);
+    this.#noteShutDowns(all);
     const leases = this.#ofRunningTsas(all);
     const [raised] = findings.active(LOST);
     if (findings.active(DISMISSED).length > 0 && findServiceLoss(leases, now) === null)
@@ -205,7 +218,8 @@ function onlyClosed(connected: ReadonlyMap<string, string | null>): Closures {
   return closures;
 }
 
-const BEHIND: readonly string[] = [
+/** With one of these impairments, a node does not know the present state of the cluster. */
+export const BEHIND: readonly string[] = [
   'NO_QUORUM',
   'CATCHING_UP',
   'SHUTTING_DOWN',
