@@ -23,6 +23,7 @@ export const messages = bilingual({
     areaNames: areaCodes,
     allAreas: 'all',
     states: { ok: 'ok', problem: 'PROBLEM', notChecked: 'not checked' },
+    seeBelow: 'see below',
     covers: {
       cluster: 'leader, members, and whether one site may fail',
       links: 'TCP, large messages and UDP between all members',
@@ -63,6 +64,7 @@ export const messages = bilingual({
     },
     allAreas: '全分野',
     states: { ok: '正常', problem: '【問題】', notChecked: '未確認' },
+    seeBelow: '下記参照',
     covers: {
       cluster: 'リーダー、ノードの構成、1 拠点の喪失に耐えられるか',
       links: '全ノード間の TCP、大きなメッセージ、UDP',

@@ -4,7 +4,7 @@ import type { Language } from '#base/language.js';
 import { bestView } from '#operations/cluster-client/answers.js';
 import { backupAges } from '#operations/operator/backup-ages.js';
 import { areas, type Area } from '#reporting/diagnosis/declaration.js';
-import { stateOf, type State } from '#operations/operator/doctor/finding.js';
+import { stateOf } from '#operations/operator/doctor/finding.js';
 import { valuesOf } from '#operations/operator/doctor/findings.js';
 import type { Situation, Summary } from '#operations/operator/doctor/summary.js';
 import { verdictLine } from '#reporting/diagnosis/verdicts.js';
@@ -33,13 +33,18 @@ function subjectsOf({ statuses, devices }: Situation, language: Language): Reado
 
 export function doctorText(situation: Situation, summary: Summary, style: TextStyle): string {
   const { language } = style;
-  const { areaNames, states, columns } = messages[language];
+  const { areaNames, states, seeBelow, columns } = messages[language];
   const subjects = subjectsOf(situation, language);
-  const stateIn = (area: Area): State => stateOf(summary.findings.filter((each) => each.area === area));
+  const stateIn = (area: Area): string => {
+    const state = stateOf(summary.findings.filter((each) => each.area === area));
+    // A TSA that cannot issue is no fault of the TAA, but "ok" would keep the reader from reading on.
+    const hasTroubles = area === 'tsas' && summary.troubles.length > 0;
+    return state === 'ok' && hasTroubles ? seeBelow : states[state];
+  };
   const table = renderTable<Area>(
     [
       { title: columns.area, value: (area) => areaNames[area] },
-      { title: columns.state, value: (area) => states[stateIn(area)] },
+      { title: columns.state, value: stateIn },
       { title: columns.covers, value: (area) => subjects[area] },
     ],
     areas,

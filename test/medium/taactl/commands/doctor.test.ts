@@ -173,7 +173,7 @@ test('doctor counts the leases, notes what single TSAs lack, and calls no site o
   const { doctor, first } = await healthyNodes(t);
   const status = first.backend.admin.status();
   for (const [leased, reached, failed, code, expected] of [
-    [3, 3, 0, 0, /^tsas +ok +0 of 2 may issue\n/m],
+    [3, 3, 0, 0, /^tsas +see below +0 of 2 may issue\n/m],
     [2, 3, 0, 0, /^\[tsas\] cluster: note: one TSA should have a lease, but has none/m],
     [3, 1, 2, 0, /^\[tsas\] n2: note: 2 of 3 connected TSAs did not reach/m],
     [3, 0, 1, 6, /^\[tsas\] n2: not checked: no TSA reports/m],
