@@ -5,8 +5,22 @@ import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 import { isDrillReason } from './drill-reason.js';
 import type { RecordedTime } from './recorded-time.js';
 import { fill, oneLine, parseTemplate, type Message, type Template } from './template.js';
-import { auditsInconclusiveEn, deviceTerminatedEn, drillOverEn, textsEn } from './texts-en.js';
-import { auditsInconclusiveJa, deviceTerminatedJa, drillOverJa, textsJa } from './texts-ja.js';
+import {
+  auditsInconclusiveEn,
+  deviceTerminatedEn,
+  drillOverEn,
+  pastEndEn,
+  pastIncidentEn,
+  textsEn,
+} from './texts-en.js';
+import {
+  auditsInconclusiveJa,
+  deviceTerminatedJa,
+  drillOverJa,
+  pastEndJa,
+  pastIncidentJa,
+  textsJa,
+} from './texts-ja.js';
 import type { Values } from './variables.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
@@ -18,6 +32,8 @@ export const builtinText = (kind: NoticeKind, language: Language): string =>
 const deviceTerminated = { en: deviceTerminatedEn, ja: deviceTerminatedJa };
 const auditsInconclusive = { en: auditsInconclusiveEn, ja: auditsInconclusiveJa };
 const drillOver = { en: drillOverEn, ja: drillOverJa };
+const pastIncident = { en: pastIncidentEn, ja: pastIncidentJa };
+const pastEnd = { en: pastEndEn, ja: pastEndJa };
 const drillTags = { en: '[Drill] ', ja: '【訓練】' };
 
 const stopNotices: readonly NoticeKind[] = [
@@ -36,9 +52,11 @@ function isOfDrill(kind: NoticeKind, { device, reason = '' }: Values): boolean {
   return kind === 'incidentClosed' || (stopNotices.includes(kind) && device !== undefined);
 }
 
-/** Three kinds of notice have a case for which their usual text would be false. */
+/** Some kinds of notice have a case for which their usual text would be false. */
 function builtinTextFor(kind: NoticeKind, language: Language, values: Values): string {
-  const { device, gap } = values;
+  const { device, gap, ended } = values;
+  if (kind === 'incidentOpened' && ended !== undefined) return pastIncident[language];
+  if (kind === 'incidentChanged' && ended !== undefined) return pastEnd[language];
   if (kind === 'incidentClosed' && isOfDrill(kind, values)) return drillOver[language];
   if (kind === 'serviceTerminated' && device !== undefined) return deviceTerminated[language];
   if (gap === evidenceGapTexts[language].inconclusive) return auditsInconclusive[language];

@@ -44,6 +44,24 @@ It lasted from {since} until {until}.
 The drill stops a device twice: by a stop order, and by an emergency stop. After each stop, the device issues time-stamps again once it has passed an audit.`,
 );
 
+/** Replaces `incidentOpened` if the stated end lies in the past. */
+export const pastIncidentEn = template(
+  'An incident that has ended',
+  `There was an incident in the service (number {incident}).
+Began: {since}
+Ended: {ended}
+
+A device that got no certificate in this time had to stop issuing time-stamps when its permission ended.
+Please check that none of your devices is still stopped.`,
+);
+
+/** Replaces `incidentChanged` if the stated end lies in the past. */
+export const pastEndEn = template(
+  'Incident: the time of recovery',
+  `Incident {incident} has ended.
+Ended: {ended}`,
+);
+
 export const textsEn: { readonly [K in NoticeKind]: string } = {
   termsChanged: template(
     'The terms of audits have changed',
@@ -242,7 +260,7 @@ Expected to end: {expected}`,
   incidentClosed: template(
     'Incident: recovered',
     `Incident {incident} is over.
-It lasted from {since} until {until}.
+It began at {since}, and was closed at {until}.
 
 Please check that none of your devices is still stopped.`,
   ),
@@ -260,6 +278,7 @@ Please keep the last two: they are the evidence, and taactl report verify checks
 Device: {device}
 Node of the time authority: {node}
 Which key: {key}
+Time-stamping unit: {unit}
 Possibly since: {since}
 Reason: {reason}
 Reported: {at}
@@ -336,6 +355,7 @@ If this concerns your TSA, please send us its clock logs of that time. You will 
 Cause: {cause}
 Device: {device}
 Node of the time authority: {node}
+Time-stamping unit: {unit}
 Period: {period}
 Reason: {reason}
 
@@ -350,6 +370,7 @@ Monthly reports on this period will be corrected. You will hear from us if the p
 Cause: {cause}
 Device: {device}
 Node of the time authority: {node}
+Time-stamping unit: {unit}
 Period: {period}
 Reason: {reason}
 
@@ -361,6 +382,7 @@ Please fetch your evidence again with taactl cert get. Monthly reports will be c
 Cause: {cause}
 Device: {device}
 Node of the time authority: {node}
+Time-stamping unit: {unit}
 Period: {period}
 Reason: {reason}
 

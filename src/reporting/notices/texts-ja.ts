@@ -44,6 +44,24 @@ export const drillOverJa = template(
 訓練では、停止指示と緊急停止により、機器を 1 回ずつ停止します。いずれも解除後の時刻監査に合格すると、タイムスタンプの発行を再開します。`,
 );
 
+/** Replaces `incidentOpened` if the stated end lies in the past. */
+export const pastIncidentJa = template(
+  '障害のご報告（復旧済み）',
+  `サービスに障害が発生していました（障害番号 {incident}）。現在は復旧しています。
+発生日時: {since}
+復旧日時: {ended}
+
+この間に時刻差証明書を受け取れなかった機器は、発行許可期間（リース）の満了後、タイムスタンプを発行できませんでした。
+タイムスタンプの発行を停止したままの機器がないか、ご確認ください。`,
+);
+
+/** Replaces `incidentChanged` if the stated end lies in the past. */
+export const pastEndJa = template(
+  '障害の復旧日時',
+  `障害（障害番号 {incident}）は復旧しています。
+復旧日時: {ended}`,
+);
+
 export const textsJa: { readonly [K in NoticeKind]: string } = {
   termsChanged: template(
     '時刻監査の条件の変更',
@@ -243,7 +261,8 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
   incidentClosed: template(
     '障害の復旧',
     `障害（障害番号 {incident}）は復旧しました。
-期間: {since} から {until} まで
+発生日時: {since}
+対応完了日時: {until}
 
 タイムスタンプの発行を停止したままの機器がないか、ご確認ください。`,
   ),
@@ -261,6 +280,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 機器: {device}
 TAA のノード: {node}
 鍵の種類: {key}
+タイムスタンプユニット: {unit}
 危殆化のおそれがある期間の開始: {since}
 理由: {reason}
 登録日時: {at}
@@ -337,6 +357,7 @@ TAA のノード: {node}
 原因: {cause}
 機器: {device}
 TAA のノード: {node}
+タイムスタンプユニット: {unit}
 対象期間: {period}
 理由: {reason}
 
@@ -352,6 +373,7 @@ ${IN_JAPANESE}
 原因: {cause}
 機器: {device}
 TAA のノード: {node}
+タイムスタンプユニット: {unit}
 対象期間: {period}
 理由: {reason}
 
@@ -364,6 +386,7 @@ TAA のノード: {node}
 原因: {cause}
 機器: {device}
 TAA のノード: {node}
+タイムスタンプユニット: {unit}
 対象期間: {period}
 理由: {reason}
 

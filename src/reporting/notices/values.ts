@@ -38,6 +38,13 @@ export function readNoticeRecord(leaf: number, record: CborMap): NoticeRecord | 
     : null;
 }
 
+/** The leaf of the report of the stolen time-stamping unit that a notice is about; null if it is about none. */
+export function unitTheftOf({ facts, about }: NoticeRecord): number | null {
+  if (facts.get('key') === 'unitKey') return about;
+  // The number of a doubt is the leaf of its cause.
+  return facts.get('cause') === 'unitKey' ? Number(facts.get('doubt')) : null;
+}
+
 export interface NoticeRecipient {
   readonly language: Language;
   readonly leapTable: LeapTable;
@@ -56,6 +63,10 @@ export function valuesOf(
     const text = textOf(name, value, recipient);
     if (text !== null) values[name] = text;
   }
+  // An incident may be entered when it is already over.
+  const expected = facts.get('expected') as number | bigint | undefined;
+  if (expected !== undefined && expected <= time)
+    values['ended'] = instantText(BigInt(expected), recipient.leapTable);
   const changes = changesIn(facts, recipient.language);
   if (changes !== '') values['changes'] = changes;
   if (facts.has('doubt'))

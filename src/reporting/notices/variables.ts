@@ -10,6 +10,8 @@ type Variable<K extends NoticeKind> =
   | Exclude<keyof NoticeFacts[K], 'was' | 'now' | 'emergency'>
   | (K extends 'termsChanged' ? 'changes' : never)
   | (K extends `doubt${string}` ? 'period' : never)
+  | (K extends 'incidentOpened' | 'incidentChanged' ? 'ended' : never)
+  | (K extends `doubt${string}` | 'keyCompromised' ? 'unit' : never)
   | 'reason'
   | 'words';
 
@@ -33,11 +35,11 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   serviceResumed: ['site', 'device', 'from'],
   serviceTerminated: ['site', 'device', 'from', 'reason'],
   serviceClosed: ['from', 'reason'],
-  incidentOpened: ['incident', 'since', 'expected'],
-  incidentChanged: ['incident', 'expected'],
+  incidentOpened: ['incident', 'since', 'expected', 'ended'],
+  incidentChanged: ['incident', 'expected', 'ended'],
   incidentClosed: ['incident', 'since', 'until'],
   reportMade: ['month', 'correction'],
-  keyCompromised: ['device', 'node', 'key', 'since', 'reason'],
+  keyCompromised: ['device', 'node', 'key', 'unit', 'since', 'reason'],
   rootDistrusted: ['root', 'reason'],
   certificateEnds: ['device', 'until'],
   unitCertificateEnds: ['device', 'until'],
@@ -45,9 +47,9 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   keyRestored: ['device', 'reason'],
   wrongTokens: ['device', 'since', 'until', 'count'],
   doubtProposed: ['doubt', 'cause', 'device', 'node', 'period'],
-  doubtRaised: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],
-  doubtCorrected: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],
-  doubtWithdrawn: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],
+  doubtRaised: ['doubt', 'cause', 'device', 'node', 'unit', 'period', 'reason'],
+  doubtCorrected: ['doubt', 'cause', 'device', 'node', 'unit', 'period', 'reason'],
+  doubtWithdrawn: ['doubt', 'cause', 'device', 'node', 'unit', 'period', 'reason'],
   recordsLost: ['incident', 'since', 'until'],
   holdReleased: ['device', 'released', 'reason'],
   evidenceMissing: ['device', 'gap', 'since'],

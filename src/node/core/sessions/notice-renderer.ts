@@ -21,10 +21,13 @@ import {
   instantText,
   readNoticeRecord,
   plainValuesOf,
+  unitTheftOf,
   valuesOf,
   type NoticeRecord,
 } from '#reporting/notices/values.js';
 import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
+import { sha256 } from '#base/crypto.js';
+import { nameUnitKey } from '#evidence/doubts/unit-names.js';
 import { parseIdentity } from '#evidence/identity.js';
 import { recordAs } from '#state-machine/records/index.js';
 import type { Language } from '#base/language.js';
@@ -48,6 +51,9 @@ export interface NoticeRendererDeps extends NoticeTimesDeps {
   readonly contact: string | undefined;
 }
 
+/** Names the time-stamping unit of a device that has the key with this SHA-256. It must answer soon, because the notice waits. */
+export type UnitNamer = (device: string, key: Uint8Array, done: Done<string>) => void;
+
 /** Whom a notice is worded for. Staff who read a notice to nobody in particular have only a language. */
 type Addressee = Pick<SubscriberDetails, 'language'> & Partial<SubscriberDetails>;
 
@@ -56,6 +62,7 @@ interface Sources {
   readonly notice: NoticeRecord;
   readonly behind: CborMap | null;
   readonly words: string | undefined;
+  readonly unit: string | undefined;
   readonly template: Uint8Array | null;
   readonly recordedTime: RecordedTime;
 }
@@ -76,6 +83,7 @@ function wordingOf({ leaf, kind, facts }: NoticeRecord): Job {
 export class NoticeRenderer {
   readonly #deps: NoticeRendererDeps;
   readonly #times: NoticeTimes;
+  #nameUnit: UnitNamer = (_device, key, done) => done(nameUnitKey(key, [], () => ''));
 
   constructor(deps: NoticeRendererDeps) {
     this.#deps = deps;
@@ -85,6 +93,11 @@ export class NoticeRenderer {
   /** Whether a notice that cannot be rendered now may only lack a record or a body that is still being fetched. */
   get isFetching(): boolean {
     return !this.#deps.catchUp().ledgerComplete;
+  }
+
+  /** The state forgets the certificate of a stolen unit. Without the host's index of the log, a notice names only the hash of the key. */
+  useUnitNames(nameUnit: UnitNamer): void {
+    this.#nameUnit = nameUnit;
   }
 
   /** Name, language and contacts; null if they were erased, or were never given. */
@@ -121,10 +134,12 @@ export class NoticeRenderer {
         }));
         this.#words(hashes, language, (words) => {
           this.#body(hashes?.template ?? null, (template) => {
-            this.#times.judge(notice, (recordedTime) => {
-              const sources = { notice, behind, words, template, recordedTime };
-              const rendered = hashes && faults.attempt(wording, () => this.#render(sources, to));
-              done(rendered ?? this.#renderBare(sources, language));
+            this.#stolenUnit(notice, (unit) => {
+              this.#times.judge(notice, (recordedTime) => {
+                const sources = { notice, behind, words, unit, template, recordedTime };
+                const rendered = hashes && faults.attempt(wording, () => this.#render(sources, to));
+                done(rendered ?? this.#renderBare(sources, language));
+              });
             });
           });
         });
@@ -132,7 +147,10 @@ export class NoticeRenderer {
     });
   }
 
-  #render({ notice, behind, words, template, recordedTime }: Sources, to: Addressee | null): RenderedNotice {
+  #render(
+    { notice, behind, words, unit, template, recordedTime }: Sources,
+    to: Addressee | null,
+  ): RenderedNotice {
     const { cluster, contact, faults, leapTable } = this.#deps;
     const language = to?.language ?? 'en';
     const reader = { language, leapTable: leapTable(), nameOf: (id: string) => this.#nameOf(id) };
@@ -141,6 +159,7 @@ export class NoticeRenderer {
       service: cluster,
       contact,
       subscriber: to?.name,
+      unit,
       words: words === undefined ? undefined : severalLines(words),
     };
     // Only taactl checks a template. Apply accepts any text.
@@ -197,6 +216,21 @@ export class NoticeRenderer {
     this.#deps.document(policy, (bytes) => {
       const version = bytes && decodeVersion(bytes);
       done(version === null ? undefined : policyWords(version, language));
+    });
+  }
+
+  /** Undefined unless the notice is about a stolen time-stamping unit. */
+  #stolenUnit(notice: NoticeRecord, done: Done<string | undefined>): void {
+    const theft = unitTheftOf(notice);
+    const device = notice.facts.get('device');
+    if (theft === null) {
+      done(undefined);
+      return;
+    }
+    this.#record(theft, (record) => {
+      const spki = recordAs('keyCompromised', record)?.spki;
+      if (spki === undefined) done(undefined);
+      else this.#nameUnit(typeof device === 'string' ? device : '', sha256(spki), done);
     });
   }
 

@@ -1,4 +1,4 @@
-/** Tests the notices whose text depends on the record that caused them: the notices of a stop drill, and of a new version of the TAA policy. */
+/** Tests the notices whose text depends on the record that caused them: the notices of a stop drill, of a past incident, and of a new version of the TAA policy. */
 
 import test from 'ava';
 import { hexOf } from '#base/bytes.js';
@@ -10,8 +10,9 @@ import { NoticeRenderer } from '#node/core/sessions/notice-renderer.js';
 import { messageOf, type RenderedNotice } from '#reporting/notices/index.js';
 import { encodeVersion } from '#reporting/practice/version.js';
 import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
-import { closing, drillOrders } from '../../../support/reporting/reports/concern-stories.js';
+import { closing, drillOrders, incident } from '../../../support/reporting/reports/concern-stories.js';
 import { LastHours, minute } from '../../../support/reporting/reports/last-hours.js';
+import { at } from '../../../support/reporting/reports/month-log.js';
 import { faultsInto } from '../../../support/node/core/contained-faults.js';
 import { leafRangesOf } from '../../../support/node/core/leaf-ranges.js';
 
@@ -159,4 +160,20 @@ test('the notice of a new policy does not wait for a document that is missing or
     t.is(notices.length, 2);
     for (const { text } of notices) t.regex(text, /UTC\)\n\nPlease read what is new\./);
   }
+});
+
+test('an end that lies in the past is worded as past, and the closing is not called the end', (t) => {
+  const log = new LastHours();
+  const since = at(minute(1));
+  const first = log.order(minute(100), incident({ subscribers: ['all'], since, expected: at(minute(90)) }));
+  log.order(minute(130), closing(log));
+  log.order(minute(140), incident({ subscribers: ['all'], since, expected: at(minute(141)) }));
+  const [past, closed, coming] = noticesOf(log, first, 'en').map(({ text }) => text);
+  t.regex(past ?? '', /There was an incident.*\nBegan: .*20:01:00 UTC\)\nEnded: .*21:30:00 UTC\)/);
+  t.notRegex(past ?? '', /Expected|when it is over/);
+  t.regex(closed ?? '', /began at .*20:01:00 UTC\), and was closed at .*22:10:00 UTC/);
+  t.regex(coming ?? '', /There is an incident[^]*Expected to end: /);
+  const [pastJa, closedJa] = noticesOf(log, first, 'ja').map(({ text }) => text);
+  t.regex(pastJa ?? '', /現在は復旧しています[^]*復旧日時: .*21:30:00 UTC/);
+  t.regex(closedJa ?? '', /対応完了日時: .*22:10:00 UTC/);
 });

@@ -44,10 +44,12 @@ test('every kind of notice has a text in both languages, for any values', (t) =>
     const all = Object.fromEntries(variablesOf(kind).map((name) => [name, `<${name}>`]));
     for (const language of languages) {
       const full = messageOf(kind, language, null, all);
+      // An incident that has not ended has another text.
+      const lasting = messageOf(kind, language, null, { ...all, ended: undefined });
       // A site cannot be terminated.
       const unused = kind === 'serviceTerminated' ? ['at', 'site'] : ['at'];
       for (const name of variablesOf(kind).filter((one) => !unused.includes(one)))
-        t.true(full.text.includes(`<${name}>`), `${kind} ${language} ${name}`);
+        t.true((full.text + lasting.text).includes(`<${name}>`), `${kind} ${language} ${name}`);
       const least = messageOf(kind, language, null, { number: '1' });
       t.true(least.subject.length > 5);
       t.notRegex(`${full.subject}${least.subject}${least.text}`, /[{}]|undefined/);
