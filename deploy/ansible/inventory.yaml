@@ -2,6 +2,12 @@
 taa_sites:
   vars:
     taad_package: taad_0.18.0+node26.15.1_amd64.deb
+    # The nodes mail their alarms to the staff.
+    #taad_settings:
+    #  notices:
+    #    smtp: { server: mail.example.jp:587, accountFile: smtp.account, sender: taa@example.jp }
+    #    staff: [{ email: on-call@example.jp }]
+    #taad_files: [smtp.account]
   hosts:
     tokyo: { ansible_host: 192.0.2.1 }
     osaka: { ansible_host: 198.51.100.1 }

@@ -33,12 +33,17 @@ export interface Settings {
   readonly chrony: string;
   /** The names of the monitors. */
   readonly monitors: readonly string[];
+  /** Whether `notices.staff` names anybody. */
+  readonly mailsAlarms: boolean;
 }
 
 /** The enrolment decides these, and the units name the data directory. */
 const FIXED_KEYS = ['node', 'join', 'genesis', 'dataDirectory'];
 export const MONITOR_CHOICES =
   'write "monitors: public" for the NTS servers of PTB, Netnod and Cloudflare, list your own time sources under "monitors", or write "monitors: none"';
+
+export const STAFF_ADVICE =
+  'the node will mail its alarms to nobody. Under "notices" in the settings, add "smtp" and "staff: [{ email: ADDRESS }]" (docs/guides/notices.md)';
 
 export const CHRONY_EXAMPLE = 'write whole lines, as in "chronySources: [server 192.0.2.123]"';
 /** A directive, a comment or nothing. Only chronyd knows its directives, so it has the last word. */
@@ -128,4 +133,5 @@ const settingsOf = (values: Values, files: Files, chrony: string): Settings => (
   monitors: sourcesOf(values)
     .filter(isMonitor)
     .map(({ name }) => String(name)),
+  mailsAlarms: [mapAt(values, 'notices')['staff']].flat().some(isMap),
 });

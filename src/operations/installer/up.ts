@@ -18,7 +18,7 @@ import { checkOffsite, prepareOffsite, readOffsiteAccess } from './offsite-setup
 import { checkMedium, fillSafe, reportSafe, type SafeOptions } from './safe/fill.js';
 import { readSafe, requireGenesisHash } from './safe/format.js';
 import { readSafePassphrase } from './safe/passphrase.js';
-import { inheritSettings, MONITOR_CHOICES, readSettings, type Settings } from './settings.js';
+import { inheritSettings, MONITOR_CHOICES, readSettings, STAFF_ADVICE, type Settings } from './settings.js';
 import { awaitBackupSource, awaitNode, makeBackups, startNode } from './start.js';
 
 export interface UpOptions {
@@ -140,7 +140,7 @@ async function checkInstalledNode(machine: Machine, options: UpOptions): Promise
 }
 
 async function applySettings(machine: Machine, { first, settings }: NewNode): Promise<void> {
-  const { configuration, files, monitors } = settings;
+  const { configuration, files, monitors, mailsAlarms } = settings;
   let hasChanged = false;
   // The configuration comes last, so that it never names a file that is missing.
   for (const [name, bytes] of [...files, ['taad.yaml', bytesOf(configuration)] as const]) {
@@ -162,6 +162,7 @@ async function applySettings(machine: Machine, { first, settings }: NewNode): Pr
       );
     if (isConfiguration && !differing.includes('clock'))
       machine.say(`monitors: ${monitors.join(', ') || 'none, so a false reference would not be noticed'}`);
+    if (isConfiguration && !differing.includes('notices') && !mailsAlarms) machine.warn(STAFF_ADVICE);
   }
   if (hasChanged && (await isRunning(machine, 'taad')))
     machine.warn(

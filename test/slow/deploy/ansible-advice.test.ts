@@ -24,6 +24,7 @@ const STATE = {
   has_safe: true,
   has_offsite: true,
 };
+const MAILING = { notices: { staff: [{ email: 'on-call@example.jp' }] } };
 const MONITOR = { name: 'own', role: 'monitor', address: '127.0.0.1:123' };
 
 /** @returns the warnings and refusals, by site */
@@ -41,6 +42,7 @@ async function adviceFor(
     ansible_host: '127.0.0.1',
     taad_package: 'a',
     taad_state: STATE,
+    taad_settings: MAILING,
   };
   const { output } = await attempt([
     ...['env', `HOME=${directory}`, 'LC_ALL=C.UTF-8', 'ansible-playbook', '--inventory'],
@@ -60,13 +62,13 @@ withAnsible(
   async (t) => {
     t.timeout(300_000);
     const { bare, wrong, ...sound } = await adviceFor(t, {
-      bare: { taad_state: { ...STATE, has_safe: false, has_offsite: false } },
+      bare: { taad_state: { ...STATE, has_safe: false, has_offsite: false }, taad_settings: {} },
       wrong: { taad_chrony_sources: ['192.0.2.123'] },
       monitored: { taad_monitors: [MONITOR], taad_chrony_sources: ['server 192.0.2.123', '# leased'] },
-      listed: { taad_settings: { clock: { sources: [MONITOR] } } },
+      listed: { taad_settings: { ...MAILING, clock: { sources: [MONITOR] } } },
       decided: { taad_monitors: [] },
     });
-    t.regex(bare ?? '', /has no monitors.*\n.*taad fill-safe.*\n.*no off-site backup/);
+    t.regex(bare ?? '', /has no monitors.*\n.*alarms to nobody.*\n.*taad fill-safe.*\n.*no off-site backup/);
     t.regex(wrong ?? '', /whole lines .* \[server 192\.0\.2\.123\]/);
     t.deepEqual(sound, {});
   },

@@ -57,6 +57,14 @@ test('a site with a leased line asks no public server', (t) => {
   t.regex(chrony, /^server 192\.0\.2\.123$[^]*^maxslewrate 7$/m);
 });
 
+test('the settings tell whether alarms will be mailed to anybody', (t) => {
+  const smtp = 'smtp: { server: mail.example.jp:587, sender: taa@example.jp }';
+  const mailsAlarms = (notices: string): boolean => settingsOf(t, `monitors: none\n${notices}`).mailsAlarms;
+  t.true(mailsAlarms(`notices: { ${smtp}, staff: [{ email: on-call@example.jp }] }`));
+  t.false(mailsAlarms(`notices: { ${smtp} }`));
+  t.false(mailsAlarms(''));
+});
+
 test('monitors of the operator count as a decision, also among the sources', (t) => {
   for (const text of [`monitors: [${OWN}]`, leased(OWN)]) t.deepEqual(settingsOf(t, text).monitors, ['own']);
 });

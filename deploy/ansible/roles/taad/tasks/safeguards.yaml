@@ -9,6 +9,13 @@
     - taad_monitors is none
     - taad_wanted_settings.clock.sources | selectattr('role', 'defined') | selectattr('role', 'eq', 'monitor') | list == []
 
+- name: Warn that the site mails its alarms to nobody
+  ansible.builtin.debug:
+    msg: >-
+      WARNING: {{ taad_node }} mails its alarms to nobody. Add notices.smtp and notices.staff to taad_settings, as
+      docs/guides/notices.md says.
+  when: not taad_wanted_settings.notices.staff | default([], true)
+
 - name: Warn that the safe is not filled
   ansible.builtin.debug:
     msg: >-
