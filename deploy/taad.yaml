@@ -121,7 +121,8 @@ notices:
     }
   # Webhooks use the proxy in the variable HTTPS_PROXY, except for hosts in NO_PROXY. For a private CA of a subscriber's server, or of
   # a proxy that inspects TLS, add "webhook: { ca: FILE }".
-  # Who is told when an entry of the register is due, by the registered name of its person responsible; without a name, for all others.
+  # Each address gets the alarms of this node. It is also reminded when an entry of the register is due, by the registered name of its
+  # person responsible; without a name, for all others.
   staff: [{ name: facilities, email: facilities@example.jp }, { email: office@example.jp }]
 
 # Every hour, the node reads the CRL that the certificate of each registered time-stamping unit names. For a CA whose own certificate is

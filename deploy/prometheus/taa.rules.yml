@@ -252,7 +252,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'TSAs of {{ $labels.job }} that have a lease, but say that they refuse their customers: {{ $value }}. taactl client list names them, and says who must act.'
-          runbook: docs/reference/findings.md#other-codes-and-alerts
+          runbook: docs/reference/findings.md#tsas
       # Other sites take the audits over, so TaaTsaWithoutCertificate stays silent about a firewall or a password at one site.
       - alert: TaaTokenAuditsFail
         expr: increase(taa_audit_by_token_total{outcome=~"TSA_.*"}[1h]) > 2.5 or increase(taa_audit_by_token_total{outcome=~"TSA_WRONG_SIGNER|TSA_REPLAYED"}[1h]) > 0

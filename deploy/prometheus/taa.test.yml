@@ -1083,7 +1083,7 @@ tests:
           - exp_labels: { job: taa, state: closed, severity: warning }
             exp_annotations:
               summary: 'TSAs of taa that have a lease, but say that they refuse their customers: 1. taactl client list names them, and says who must act.'
-              runbook: docs/reference/findings.md#other-codes-and-alerts
+              runbook: docs/reference/findings.md#tsas
 
   - name: a renewal that takes half an hour raises no alert, and one that never takes over does
     interval: 1m

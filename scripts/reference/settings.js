@@ -218,7 +218,10 @@ const configKeys = {
       'The person responsible for entries of the register, who is reminded when one is due. `staff` needs `smtp`.',
       'everybody not named',
     ],
-    'notices.staff[].email': ['Where these reminders are sent.', 'required in each item'],
+    'notices.staff[].email': [
+      'Where these reminders are sent. Every address also gets all [alarms](notices.md#alarms-for-the-staff).',
+      'required in each item',
+    ],
   },
   'Revocation of time-stamping units': {
     'revocation.check': [

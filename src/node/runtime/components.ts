@@ -53,6 +53,11 @@ import { parseCertificateCached } from '#base/x509.js';
 import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import { TrustedRoots } from './keys/trusted-roots.js';
 import { StaffReminders } from './delivery/staff-mail.js';
+import { AlarmMailer } from './delivery/alarm-mailer.js';
+import { createUnitNamer } from './delivery/unit-namer.js';
+import { OutageMonitor } from './findings/outages.js';
+import { reportOf } from './findings/node-report.js';
+import { staffAddresses } from './config/notices.js';
 import { TsaCertificateMonitor } from './tsa/certificate-monitor.js';
 import { RevocationMonitor } from './revocation/monitor.js';
 import { atEachPoll } from './watched-files.js';
@@ -234,6 +239,18 @@ export function openComponents(
       findings,
     }),
   );
+  // A laboratory is switched off at will, and skips whole weeks.
+  if (!hostEnvironment.genesis.lab)
+    closers.add(
+      new OutageMonitor({
+        core,
+        find: (query) => recordFinder(core.ledger, history)(query),
+        leapTable: () => leap.list,
+        file: join(config.dataDirectory, 'outages-searched'),
+        findings,
+        findingFile,
+      }),
+    );
   const expiry: NodeExpiryBackend = closers.add(
     new NodeExpiryBackend({
       core,
@@ -278,6 +295,7 @@ export function openComponents(
       ntp,
     }),
   );
+  core.noticeRenderer.useUnitNames(createUnitNamer(served.backend));
   closers.add(
     new MonthlyReports(core, records, (size) =>
       indexedLog(
@@ -289,6 +307,19 @@ export function openComponents(
   );
   closers.add(new DailyCoverage(core));
   closers.add(new BackupRecorder(config.dataDirectory, core, served.backend.log));
+  if (delivery.smtp !== null && config.notices.staff.length > 0)
+    closers.add(
+      new AlarmMailer({
+        cluster: hostEnvironment.genesis.clusterId,
+        node: config.node,
+        smtp: delivery.smtp,
+        staff: staffAddresses(config.notices),
+        file: join(config.dataDirectory, 'alarm-mails'),
+        observe: () => reportOf({ core, raft: participantOf(core), served, service, logged: findings.all }),
+        faults: core.faults,
+        logger,
+      }),
+    );
   const staff = new StaffReminders({ smtp: delivery.smtp, staff: config.notices.staff }, logger);
   const compliance: ComplianceMonitor = closers.add(
     new ComplianceMonitor(

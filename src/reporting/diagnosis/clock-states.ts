@@ -2,6 +2,9 @@
 
 import type { Bilingual } from '#base/language.js';
 
+/** The delay of the alert TaaClockInHoldover, in ns. A long path or a lost packet causes a holdover of a few minutes. */
+export const HOLDOVER_DELAY = 600_000_000_000n;
+
 /** The keys are the states of docs/internals/clock.md. */
 export const clockStateNames: Bilingual<Readonly<Record<string, string>>> = {
   en: {

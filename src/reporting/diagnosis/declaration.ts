@@ -48,6 +48,18 @@ export const untilDismissed = (lifetime: typeof check | typeof kept): Lifetime =
 });
 export const hours = (count: number): Lifetime => ({ kind: 'event', durationMs: count * HOUR_MS });
 
+/** Who mails a problem to the staff, and when. ./alarm-mail has the defaults, and applies these rules. */
+export interface MailRule {
+  /** How long the problem must last. */
+  readonly afterMinutes: number;
+  /** What `all` nodes see, only the leader mails. What only the `leader` sees has not ended just because that node stops leading. */
+  readonly seenBy: 'node' | 'all' | 'leader';
+  /** People suspend the service in order to stop nodes, links and clocks, so such a problem is expected then. */
+  readonly isExcusedBySuspension: boolean;
+}
+
+export const excusedBySuspension = { isExcusedBySuspension: true } as const;
+
 /**
  * The first sentence of each language is the title, and the rest is the remedy. The remedy may have `code` and [links](backup.md), which
  * name a page in docs/guides or docs/ja. Codes with the same texts are one entry in the console, and one row in the table of findings.
@@ -55,6 +67,7 @@ export const hours = (count: number): Lifetime => ({ kind: 'event', durationMs: 
 export interface Texts extends Readonly<Record<Language, string>> {
   /** The alerts of deploy/prometheus/taa.rules.yml that watch this finding in particular. */
   readonly alerts?: readonly string[];
+  readonly mail?: Partial<MailRule> | 'never';
 }
 
 export interface Declaration extends Texts {

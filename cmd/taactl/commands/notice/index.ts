@@ -152,7 +152,9 @@ const test = command(
   (sub) =>
     sub.option(
       'to',
-      optionalString('recipient; one outside your domain also tests relaying. Default: the sender'),
+      optionalString(
+        'recipient; one outside your domain also tests relaying. Default: the sender and notices.staff',
+      ),
     ),
   async (flags, session) => {
     const to = flags.to === undefined ? '' : emailOf(flags.to);

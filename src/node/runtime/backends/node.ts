@@ -83,7 +83,7 @@ export interface NodeBackendOptions {
   readonly administrationOf: (peer: string) => string | null;
   /** Warnings for the operator about this node's clocks. */
   readonly clocks: { readonly warnings: readonly string[]; readonly notes?: readonly string[] };
-  readonly notices: Pick<Delivery, 'warnings' | 'testMail'>;
+  readonly notices: Pick<Delivery, 'warnings' | 'testMail'> & Partial<Pick<Delivery, 'notes'>>;
   readonly serving: Pick<ReplicationMonitor, 'impairment'>;
   readonly integrity: Pick<IntegrityMonitor, 'impairment' | 'suspect' | 'mayHaveLost'>;
   readonly progress: Pick<ProgressMonitor, 'impairments' | 'warnings' | 'contributionOf'>;
@@ -155,11 +155,11 @@ export class NodeBackendAdapter {
 
   /** One explanatory sentence for each impairment that has one. */
   impairmentDetails(): readonly string[] {
-    return this.#explainedImpairments.map(({ detail }) => detail);
+    return this.explainedImpairments.map(({ detail }) => detail);
   }
 
   /** Whatever else this node knows to be wrong. No finding changes its readiness, or whom it admits. */
-  findings(): readonly ShownFinding[] {
+  findings(logged = this.#options.findings.shown): readonly ShownFinding[] {
     const { certificateEnds, disk, backups, peers, clocks, notices, findings } = this.#options;
     const { progress, rebuildSpace, history, ntp, links, criteriaNotes, safe } = this.#options;
     const hasHistory = this.#core.catchUp.ledgerComplete;
@@ -193,12 +193,13 @@ export class NodeBackendAdapter {
       BACKUP_ELSEWHERE: gaps.notes,
       BACKUP_NOT_SEPARATE: backups.notes,
       SAFE_BEHIND: safe.notes,
+      NO_STAFF_MAIL: notices.notes ?? [],
       ONE_ROOT_LEFT: this.#options.roots.notes ?? [],
     };
-    return joinFindings({ warnings, notes }, findings.shown, this.impairments());
+    return joinFindings({ warnings, notes }, logged, this.impairments());
   }
 
-  get #explainedImpairments(): readonly ImpairmentDetail[] {
+  get explainedImpairments(): readonly ImpairmentDetail[] {
     return [...this.#core.impairmentDetails(), ...this.#hostImpairments];
   }
 
@@ -404,7 +405,7 @@ export class NodeBackendAdapter {
   #nodeStatus(): StatusMessage {
     const { storageEngine, disk, backups, progress, links, service } = this.#options;
     const { figures } = service;
-    const explained = this.#explainedImpairments;
+    const explained = this.explainedImpairments;
     return nodeStatus(
       this.#core,
       {

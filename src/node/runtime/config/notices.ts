@@ -38,7 +38,7 @@ export interface NoticeConfig {
   readonly smtp: SmtpConfig | null;
   /** `ca`: file with roots that are trusted beside the public ones, for subscribers' servers and the proxy. */
   readonly webhook: { readonly ca: string | null };
-  /** Recipients of reminders about due register entries. One without a name receives those of everybody who is not listed. */
+  /** Each gets all alarms. The name decides who is reminded of a due register entry; one without a name stands in for everybody else. */
   readonly staff: readonly { readonly name: string | null; readonly email: string }[];
 }
 
@@ -109,6 +109,13 @@ function readOAuth2(oauth2: Section, sender: string): OAuth2Config {
     user: oauth2.optionalText('user') ?? senderAddress(sender),
   };
 }
+
+export const staffAddresses = ({ staff }: Pick<NoticeConfig, 'staff'>): readonly string[] => [
+  ...new Set(staff.map(({ email }) => email)),
+];
+
+export const NO_STAFF_NOTE =
+  'NO_STAFF_MAIL: alarms are mailed to nobody; set notices.smtp and notices.staff (docs/guides/notices.md)';
 
 /** `notices@taa.example` of `TAA <notices@taa.example>`. */
 export const senderAddress = (sender: string): string => sender.replace(/^.*<|>$/g, '');

@@ -7,7 +7,13 @@ import type { NodeCore } from '../../core/node.js';
 import type { MailTestResult } from '#rpc/backend.js';
 import { formatUtcOf } from '#base/time/utc-label.js';
 import type { FileWatcher } from '#platform/files/file-watcher.js';
-import { noticeConfigWarnings, type NoticeConfig, type SmtpConfig } from '../config/notices.js';
+import {
+  NO_STAFF_NOTE,
+  noticeConfigWarnings,
+  staffAddresses,
+  type NoticeConfig,
+  type SmtpConfig,
+} from '../config/notices.js';
 import { WatchedFiles } from '../watched-files.js';
 import { MailAccountCheck } from './account-check.js';
 import { ReportAttachments, type FindBackground } from './report-attachments.js';
@@ -20,9 +26,10 @@ import { WebhookTransport } from './webhook.js';
 export interface Delivery {
   /** For `taactl status`: insecure settings and, on the leader, why notices are waiting. */
   readonly warnings: readonly string[];
+  readonly notes: readonly string[];
   /** For other mail than notices; null without a mail server. */
   readonly smtp: SmtpAccess | null;
-  /** @param to null for the sender's own address */
+  /** @param to null for the sender's own address and the staff */
   testMail(to: string | null): Promise<MailTestResult>;
   close(): void;
 }
@@ -63,9 +70,10 @@ export function startNoticeDelivery(
     get warnings() {
       return [...weaknesses, ...dispatcher.warnings];
     },
+    notes: config.staff.length === 0 ? [NO_STAFF_NOTE] : [],
     smtp,
     testMail: async (to) => {
-      const result = await sendTestMail(smtpReadingNow, { cluster, node }, to);
+      const result = await sendTestMail(smtpReadingNow, { cluster, node }, to, staffAddresses(config));
       if (result.problem === '') {
         dispatcher.retryNow('email');
         // A test message to the operator's own domain does not show that the server relays.

@@ -1,5 +1,5 @@
 /**
- * `taactl notice test`: sends one real message, because servers may reject a sender or enforce a quota only after receiving the content.
+ * `taactl notice test`: sends real messages, because servers may reject a sender or enforce a quota only after receiving the content.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -13,19 +13,40 @@ import { classifySmtpError, statusCodes } from './smtp-errors.js';
 /** A person waits for the result, so this is shorter than the timeouts for notices. */
 const TIMEOUT_MS = 60_000;
 
-/** Uses a new connection. Never rejects. @param to null for the sender's own address */
+type Result = Omit<MailTestResult, 'warnings'>;
+type Origin = Readonly<{ cluster: string; node: string }>;
+
+/**
+ * Uses a new connection. Never rejects. The result is that of the first failure, if there is one.
+ * @param to null for the sender's own address and the staff
+ */
 export async function sendTestMail(
   smtp: SmtpAccess | null,
-  { cluster, node }: { readonly cluster: string; readonly node: string },
+  origin: Origin,
   to: string | null,
-): Promise<Omit<MailTestResult, 'warnings'>> {
+  staff: readonly string[] = [],
+): Promise<Result> {
   if (smtp === null) {
     const problem = 'this node has no mail server; add notices.smtp to its configuration';
     return { server: '', recipient: '', reply: '', problem };
   }
-  const tried = { server: addressText(smtp.server), recipient: to ?? senderAddress(smtp.sender) };
-  const client = new SmtpClient(smtp);
+  const recipients = to === null ? [...new Set([senderAddress(smtp.sender), ...staff])] : [to];
   const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const results: Result[] = [];
+  // One after the other, because a mailbox may have only a few connections.
+  for (const recipient of recipients) results.push(await sendTo(recipient, smtp, origin, signal));
+  const failure = results.find(({ problem }) => problem !== '');
+  return failure ?? { ...(results[0] as Result), recipient: recipients.join(', ') };
+}
+
+async function sendTo(
+  recipient: string,
+  smtp: SmtpAccess,
+  { cluster, node }: Origin,
+  signal: AbortSignal,
+): Promise<Result> {
+  const tried = { server: addressText(smtp.server), recipient };
+  const client = new SmtpClient(smtp);
   try {
     const response = await client.send({
       to: tried.recipient,

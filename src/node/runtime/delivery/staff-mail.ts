@@ -11,7 +11,7 @@ import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { Compliance, DueEntry } from '../monitors/compliance.js';
 import { operatorMessage } from '#platform/program/failure.js';
 import type { ExpiryWarning } from '#state-machine/expiry/texts.js';
-import type { NoticeConfig } from '../config/notices.js';
+import { staffAddresses, type NoticeConfig } from '../config/notices.js';
 import type { SmtpAccess } from './secrets.js';
 import { SmtpClient } from './smtp-client.js';
 import { DAY_S } from '#base/time/types.js';
@@ -64,7 +64,7 @@ export class StaffReminders {
     const addressOf = ({ responsible }: DueEntry): string | undefined =>
       (staff.find(({ name }) => name === responsible) ?? staff.find(({ name }) => name === null))?.email;
     const problems = new Map<string, string>();
-    for (const address of new Set(staff.map(({ email }) => email))) {
+    for (const address of staffAddresses(this.#config)) {
       const theirs = [
         ...warnings.map(expiryReminder),
         ...due.filter((entry) => addressOf(entry) === address).map(entryReminder),

@@ -29,6 +29,8 @@ export interface ShownFinding extends NodeWarning {
   /** The code of the journal, or a word for all warnings of one monitor. */
   readonly subject: string;
   readonly isNote: boolean;
+  /** The member, device or file, if the code has a finding for each. */
+  readonly about?: string;
 }
 
 export interface BoardEvent extends LogEvent {
@@ -62,6 +64,12 @@ function endingOf(code: string): string {
     return `. This finding ends ${lifetime.durationMs / HOUR_MS} h after the last such event. If you have removed its cause, ${dismiss}`;
   return 'endsByItself' in lifetime && !lifetime.endsByItself ? `. Once this is dealt with, ${dismiss}` : '';
 }
+
+const worded = ({ code, message, isNote }: Entry): ShownFinding => ({
+  subject: code,
+  message: `${code}: ${message}${endingOf(code)}`,
+  isNote,
+});
 
 export class FindingBoard implements Logger {
   readonly #journal: Logger;
@@ -103,13 +111,16 @@ export class FindingBoard implements Logger {
     return this.#current(code).map(({ about, message, data }) => ({ code, about, message, data }));
   }
 
+  /** Unlike `shown`, this leaves out no finding, and says what each is about. */
+  get all(): readonly ShownFinding[] {
+    return [...this.#entries.keys()]
+      .flatMap((code) => this.#current(code))
+      .map((entry) => ({ ...worded(entry), about: entry.about }));
+  }
+
   get shown(): readonly ShownFinding[] {
     return [...this.#entries.keys()].flatMap((code) => {
-      const all = this.#current(code).map((entry) => ({
-        subject: code,
-        message: `${code}: ${entry.message}${endingOf(code)}`,
-        isNote: entry.isNote,
-      }));
+      const all = this.#current(code).map(worded);
       const rest = all.splice(MAX_SHOWN_PER_CODE);
       if (rest.length === 0) return all;
       const message = `${code}: and ${rest.length} more, which journalctl -u taad -g ${code} names`;

@@ -6,13 +6,10 @@ import type { Clock, Status } from '../../cluster-client/messages.js';
 import type { Bilingual } from '#base/language.js';
 import { formatNs, formatRoughly } from '#base/time/duration-text.js';
 import { noticedErrors } from '#base/time/monitor-votes.js';
-import { MINUTE, NS_PER_MS } from '#base/time/types.js';
-import { clockStateNames } from '#reporting/diagnosis/clock-states.js';
+import { NS_PER_MS } from '#base/time/types.js';
+import { clockStateNames, HOLDOVER_DELAY } from '#reporting/diagnosis/clock-states.js';
 import { describeStandard, describeStandardInJapanese } from '../standard-text.js';
 import { found, type DoctorFinding } from './finding.js';
-
-/** The delay of the alert TaaClockInHoldover. A long path or a lost packet causes a holdover of a few minutes. */
-export const HOLDOVER_DELAY = 10n * MINUTE;
 
 const isInOutage = ({ carriedBy }: Clock): boolean => carriedBy === 'standard' || carriedBy === 'oscillator';
 

@@ -3,6 +3,7 @@
 import {
   alarm,
   check,
+  excusedBySuspension,
   hours,
   inArea,
   note,
@@ -16,6 +17,7 @@ import {
 
 const noTime: Texts = {
   alerts: ['TaaClockDoesNotServe'],
+  mail: excusedBySuspension,
   en: 'A clock does not serve time. `taactl clock status` shows whether the clock recovers by itself, and `taactl clock sources` shows its reference.',
   ja: '時刻を配信していない時計があります。自動的に復帰するかどうかは `taactl clock status` で、基準時刻源の状態は `taactl clock sources` で確認できます。',
 };
@@ -25,6 +27,7 @@ const waitsForRelease: Texts = {
   ja: '隔離中、または食い違いが未解決の時計があります。`taactl clock sources` で各拠点の基準時刻源を比べ、誤っているものがあれば直してください。それでも `taactl clock status` が not by itself と表示する場合は、[時計を解除](troubleshooting.md#時計)します。',
 };
 const source: Texts = {
+  mail: excusedBySuspension,
   en: 'A time source or the clock of the host needs attention. Check the servers in `taactl clock sources`, and `chronyc tracking`.',
   ja: '時刻源またはホストの時計について、確認が必要です。`taactl clock sources` に使えない時刻源があれば、そのサーバの稼働と同期、名前解決、UDP の疎通、鍵、レート制限を点検してください。ホストの時計は `chronyc tracking` で同期を確かめ、同期していなければ chronyd の設定を付属の `chrony.conf` と比べます。起動を繰り返して問い合わせ回数を使い切った場合は、再起動せずに待ちます。',
 };
@@ -45,6 +48,8 @@ export const clocks = inArea('clocks', {
   longHoldover: problem(status, {
     code: 'clockState',
     alerts: ['TaaClockInHoldover', 'TaaHoldoverRunsOut', 'TaaClockBeyondAlarmLimit', 'TaaClockNearStopLimit'],
+    // A holdover is long after ten minutes, so it is mailed after fifteen, like most problems.
+    mail: { afterMinutes: 5, ...excusedBySuspension },
     en: 'A clock stays in holdover. If `taactl clock status` shows too little time for a repair, [raise `taaStop` before the clocks stop](time-sources.md#when-nict-is-silent). Then see `taactl clock sources`. If the reference is silent, restore the connection. If it answers over a long path, [raise the limits](time-sources.md#the-reference) for good.',
     ja: 'ホールドオーバーが続いている時計があります。`taactl clock status` の残り時間が修理に足りなければ、[時計が停止する前に `taaStop` を上げて](time-sources.md#nict-が応答しないとき)ください。次に `taactl clock sources` を確認し、基準時刻源が応答していなければ、接続を復旧します。応答していて経路が長い場合は、[限度を恒久的に上げます](time-sources.md#基準時刻源)。',
   }),

@@ -3,6 +3,7 @@
 import {
   alarm,
   check,
+  excusedBySuspension,
   hours,
   inArea,
   kept,
@@ -25,6 +26,7 @@ const forged: Texts = {
   ja: 'ノードが虚偽の内容を提出しており、鍵の盗難かプログラムの改ざんが疑われます。そのノードが提出した内容は無効です。前後の記録のフィールド `node` からノードを特定し、[交換](members.md#ノードの交換)してください。',
 };
 const changeWaits: Texts = {
+  mail: { seenBy: 'leader' },
   en: 'An ordered change of the members cannot take effect. Remove the named cause; `taactl node list` shows the progress.',
   ja: '指示された構成の変更を実施できません。追加するノードと、変更後の投票ノードの過半数が稼働していることを確かめてください。進み具合は `taactl node list` で確認できます。',
 };
@@ -32,11 +34,13 @@ const changeWaits: Texts = {
 export const cluster = inArea('cluster', {
   NO_QUORUM: problem(status, {
     alerts: ['TaaNoLeader'],
+    mail: { afterMinutes: 5, ...excusedBySuspension },
     en: 'A node is not in contact with a leader, and certifies nothing. Restore nodes or links that `taactl status` shows as down. Only if most nodes are gone for good, [recover the cluster](recovery.md#the-majority-is-lost).',
     ja: 'リーダーと通信できず、時刻差証明書を発行できないノードがあります。`taactl status` で停止しているノードや回線を調べ、復旧してください。過半数のノードを永久に失った場合に限り、[クラスタを復旧](recovery.md#過半数の喪失)します。',
   }),
   UNREACHABLE: problem(status, {
     alerts: ['TaaNodeDown', 'TaaNodeRestartsOften'],
+    mail: { seenBy: 'all', ...excusedBySuspension },
     en: 'A node does not answer. Check its power and its network. If the node has ended, `journalctl -u taad` there says why. If its disk or machine is lost, [replace the node](members.md#replace-a-node).',
     ja: '応答しないノードがあります。電源とネットワークを確認してください。ノードが終了していれば、その理由はその拠点の `journalctl -u taad` で確認できます。ディスクやマシンを失った場合は[交換](members.md#ノードの交換)します。',
   }),
@@ -52,15 +56,18 @@ export const cluster = inArea('cluster', {
   }),
   NOT_PUBLISHED: problem(status, {
     alerts: ['TaaNotPublished'],
+    mail: excusedBySuspension,
     en: 'Too few nodes cosign, so no audit can finish. Check that the named nodes run, and that their links, disks and log keys work. If their clocks are not synchronised, `taactl clock status` says how long to wait.',
     ja: '連署するノードが足りず、時刻監査が完了しません。連署していないノードが稼働していることと、その回線、ディスク、ログ鍵を確認してください。時計が未同期の場合、待ち時間は `taactl clock status` で確認できます。',
   }),
   WORK_STALLED: problem(check, {
     alerts: ['TaaNodeStalled'],
+    mail: excusedBySuspension,
     en: 'Entries, commands or audits do not advance. Look for the cause at the disk of another node, or on a link.',
     ja: 'エントリ、コマンド、または時刻監査の処理が進みません。ほかのノードのディスクや回線に原因がないか調べてください。',
   }),
   CATCHING_UP: problem(status, {
+    mail: excusedBySuspension,
     en: 'A node is fetching what it missed. Wait, and stop no other node. If this lasts, look for lost packets, often the large ones (MTU). If the message says that no other node has all records, [RocksDB no longer loads at any site](upgrading.md#when-rocksdb-no-longer-loads).',
     ja: 'ノードが未取得の記録を取得しています。ほかのノードを止めずに待ってください。続く場合は、パケットの損失（多くは大きなパケット。MTU）を調べます。すべてのノードがこの状態なら、[全拠点で RocksDB を読み込めなくなった場合](upgrading.md#rocksdb-を読み込めなくなった場合)の対処をします。',
   }),
@@ -81,6 +88,7 @@ export const cluster = inArea('cluster', {
     ja: '復旧後の投票ノードが 1 台だけなので、時刻差証明書を発行できません。[2 台目のノードを追加](members.md#構成の変更)してください。',
   }),
   NOT_A_MEMBER: problem(status, {
+    mail: 'never',
     en: 'A running node is not a member yet. Have its addition ordered and approved; `taactl node list` shows the progress.',
     ja: 'まだ構成に含まれていないノードが動いています。追加を指示し、承認を受けてください。進み具合は `taactl node list` で確認できます。',
   }),
@@ -93,13 +101,14 @@ export const cluster = inArea('cluster', {
     ja: 'ノードが停止処理中か、スナップショットを取り込んでいます。ほかのノードを止めずに待ってください。',
   }),
   SERVICE_SUSPENDED: problem(status, {
+    mail: 'never',
     en: 'The service of a site is interrupted by order. `taactl service list` says until when.',
     ja: '指示により、拠点のサービスを一時停止しています。期間は `taactl service list` で確認できます。',
   }),
   MEMBERSHIP_NOT_POSSIBLE: problem(check, changeWaits),
   membership: problem(status, changeWaits),
   MEMBER_SUSPECT: problem(kept, suspect),
-  member: problem(status, suspect),
+  member: problem(status, { ...suspect, mail: { seenBy: 'leader' } }),
   MEMBER_CONTRADICTS: problem(kept, forged),
   FORGED_MEASUREMENT: problem(hours(24), forged),
   NAME_SHARED: problem(check, {
@@ -152,6 +161,7 @@ export const cluster = inArea('cluster', {
 
 const brokenLink: Texts = {
   alerts: ['TaaLinkBroken'],
+  mail: excusedBySuspension,
   en: 'A link between two nodes does not work. If a node has just started, wait a minute. If the link passes nothing, check that `listen.peers` is open in both directions, for TCP and UDP. If only large messages are lost, correct the MTU of the tunnel, or set `net.ipv4.tcp_mtu_probing = 1` at both ends. If the link is slow, check its [bandwidth](capacity.md) and the load of both machines.',
   ja: 'ノード間の回線に異常があります。ノードが起動した直後であれば、1 分待ってください。何も通らない場合は、`listen.peers` の TCP と UDP が双方向に開いていることを確認します。大きなメッセージだけが失われる場合は、トンネルの MTU を直すか、両端で `net.ipv4.tcp_mtu_probing = 1` を設定します。遅い場合は、[帯域](capacity.md)と両方のマシンの負荷を確認します。',
 };

@@ -24,6 +24,7 @@ export const signers = inArea('signers', {
     ja: 'ノードの発行用証明書の期限が切れています。[証明書を更新](certificates.md)してください。次の手順は `taactl expiry` が表示します。',
   }),
   SUSPENSION_OUTSTANDING: problem(status, {
+    mail: { seenBy: 'all' },
     en: 'A stolen key of a person still works. [Complete the suspension](people.md#suspending-a-person-to-remove-their-access), or replace the key.',
     ja: '盗まれた担当者の鍵がまだ使えます。[資格の停止](people.md#資格の停止)を完了するか、鍵を交換してください。',
   }),
@@ -46,6 +47,7 @@ const distrusted: Texts = {
 export const expiry = inArea('expiry', {
   EXPIRY_DUE: problem(status, {
     alerts: ['TaaExpiryDue', 'TaaExpiryUrgent'],
+    mail: 'never',
     en: 'Something ends or fills up. `taactl expiry` lists it with the next step.',
     ja: '期限や上限が近づいています。対象と次の手順は `taactl expiry` が表示します。',
   }),

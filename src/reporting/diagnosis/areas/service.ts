@@ -16,6 +16,7 @@ import {
 
 const notices: Texts = {
   alerts: ['TaaNoticeWaits', 'TaaNoticesBlocked'],
+  mail: { seenBy: 'leader' },
   en: 'Notices may not reach the subscribers. Run `taactl subscriber show ID` and `taactl notice test`, and [repair](notices.md#when-a-notice-does-not-arrive) the server or the contact.',
   ja: '加入者に通知が届かないおそれがあります。`taactl notice test` が失敗する場合は、メールサーバへの接続と `notices.smtp` の設定を直してください。成功する場合は、`taactl subscriber show ID` で通知がたまっている連絡先を調べ、加入者に[復旧](notices.md#通知が届かないとき)を依頼します。',
 };
@@ -68,6 +69,15 @@ export const service = inArea('service', {
     en: 'Mail to the staff cannot be sent. Repair the mail account, and try it with `taactl notice test`.',
     ja: '担当者へのメールを送信できません。`notices.smtp` の接続先とアカウント、担当者のメールアドレスを見直し、`taactl notice test` で確認してください。',
   }),
+  NO_STAFF_MAIL: note(setUp, {
+    en: 'A node mails its alarms to nobody. Add `notices.smtp` and `notices.staff` to [its configuration](notices.md#alarms-for-the-staff).',
+    ja: '警報をメールで送る宛先のないノードがあります。[設定](notices.md#担当者への警報)に `notices.smtp` と `notices.staff` を追加してください。',
+  }),
+  OUTAGE_NOT_ANNOUNCED: problem(kept, {
+    mail: { seenBy: 'all' },
+    en: 'The service was out for over an hour, and the subscribers have not been told. Check in `taactl register list --kind incident` that nobody has entered the outage. If nobody has, run [the two commands](notices.md#an-outage-that-nobody-announced) of the message. If the subscribers need not be told, run `taactl doctor --dismiss OUTAGE_NOT_ANNOUNCED --reason TEXT`.',
+    ja: 'サービスが 1 時間を超えて停止しましたが、加入者に通知されていません。`taactl register list --kind incident` で、この停止が未登録であることを確認してください。未登録の場合は、メッセージにある [2 つのコマンド](notices.md#通知されていない停止)を実行します。通知が不要な場合は、`taactl doctor --dismiss OUTAGE_NOT_ANNOUNCED --reason TEXT` を実行します。',
+  }),
   INTERNAL_ERROR: problem(hours(24), {
     en: 'A node has met a bug in one session, query or job, and goes on with the others. The message names the device or the job, and what was left undone. Send the output of `journalctl -u taad -g INTERNAL_ERROR` to the maintainers.',
     ja: 'ノードが 1 つのセッション、問い合わせ、または処理でバグに遭遇しましたが、ほかの業務は続けています。`journalctl -u taad -g INTERNAL_ERROR` の出力を保守担当者に送ってください。',
@@ -75,13 +85,14 @@ export const service = inArea('service', {
   ntp: problem(status, ntp),
   NTP_FAILED: problem(hours(2), ntp),
   index: problem(status, index),
-  HISTORY_REBUILDING: problem(status, index),
+  HISTORY_REBUILDING: problem(status, { ...index, mail: 'never' }),
   HISTORY_FAILED: problem(status, index),
   HISTORY_STALLED: problem(check, {
     en: 'The index of past audits has not answered for 30 seconds. Check the disk and the load, and restart the node if this lasts.',
     ja: '過去の時刻監査の索引が 30 秒間応答していません。ディスクと負荷を確認し、続くようならノードを再起動してください。',
   }),
   doubt: problem(status, {
+    mail: { seenBy: 'all' },
     en: 'The doubts need a decision or an entry. Read `taactl doubt list`, and then run [the command](doubts.md) that the message names. After a restore, once a node has the history and its index, run `taactl doubt enter`.',
     ja: '疑義について、判断または登録が必要です。`taactl doubt list` で確認し、提案中の疑義は[確定または撤回](doubts.md)してください。終期のない疑義は、時計を止めた時刻がわかれば `taactl doubt correct` で終期を指定します。過去の疑義が未登録なら `taactl doubt enter` を、復旧の後なら `taactl recovery review` を実行します。復元した場合は、過去の記録と索引がノードにそろってから `taactl doubt enter` を実行します。',
   }),
@@ -102,6 +113,7 @@ export const service = inArea('service', {
   COMPLIANCE: note(setUp, criteria),
   ENTRY_DUE: note(status, criteria),
   PRACTICE_OUTDATED: problem(check, {
+    mail: { seenBy: 'all' },
     en: 'The published TAA policy differs from the settings in force. `taactl practice list` names the values. If the settings are right, get the text with `taactl practice draft --published`, and [publish it again](criteria.md#the-taa-policy-運用規程).',
     ja: '運用規程が現行の設定と異なります。異なる値は `taactl practice list` で確認できます。設定が正しい場合は、`taactl practice draft --published` で文面を取り出し、[公開し直して](criteria.md#運用規程)ください。',
   }),

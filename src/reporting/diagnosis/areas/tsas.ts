@@ -1,10 +1,20 @@
 /** Declares the findings about whether the cluster serves its TSAs. */
 
-import { check, inArea, kept, note, notChecked, problem, status } from '../declaration.js';
+import {
+  check,
+  excusedBySuspension,
+  inArea,
+  kept,
+  note,
+  notChecked,
+  problem,
+  status,
+} from '../declaration.js';
 
 export const tsas = inArea('tsas', {
   SERVICE_LOST: problem(kept, {
     alerts: ['TaaServiceLost'],
+    mail: { afterMinutes: 5, seenBy: 'all', ...excusedBySuspension },
     en: 'Most TSAs have lost their leases. `taactl client list` shows since when. Mend any other problem first. Then check that the TSAs run, and can reach `listen.clients` of each site.',
     ja: '大半の TSA がリースを失いました。いつからかは `taactl client list` で確認できます。ほかに問題があれば、先に直してください。次に、TSA が動いていて、各拠点の `listen.clients` に接続できることを確認します。',
   }),
@@ -16,6 +26,13 @@ export const tsas = inArea('tsas', {
     en: 'A TSA was shut down by its owner. `taactl client history DEVICE` shows its last audit. If the owner says that the TSA is gone for good: `taactl client retire DEVICE --now --reason TEXT`',
     ja: '加入者が TSA を終了させました。最後の時刻監査は `taactl client history DEVICE` で確認できます。再開しないことを加入者に確認できた場合は、`taactl client retire DEVICE --now --reason TEXT` で廃止してください。',
   }),
+  // Only mails use this entry. `taactl doctor` and the console word each cause, and blame the TAA for none.
+  TSA_CLOSED: problem(status, {
+    alerts: ['TaaTsaClosed'],
+    mail: { afterMinutes: 5, seenBy: 'all' },
+    en: 'A TSA has a lease, but refuses its customers. `taactl client list` names the cause, and who must act. The exit code of `taactl doctor` does not change.',
+    ja: 'リースは有効ですが、利用者の要求を拒否している TSA があります。原因と対応すべき側は、`taactl client list` で確認できます。`taactl doctor` の終了コードは変わりません。',
+  }),
   DEVICE_FILLS_LEDGER: problem(check, {
     alerts: ['TaaDeviceFillsLedger'],
     en: 'A TSA keeps causing over ten times the records that its policy implies. Read `taactl audit tail --device DEVICE`, and ask the subscriber why. If the pace is intended, accept it with `taactl client set-policy`. If the TSA must be shut out, use `taactl client suspend-key`.',
@@ -23,6 +40,7 @@ export const tsas = inArea('tsas', {
   }),
   UNIT_REVOKED: problem(kept, {
     alerts: ['TaaUnitRevoked'],
+    mail: { afterMinutes: 0, seenBy: 'all' },
     en: 'A CA has revoked the certificate of a time-stamping unit. `taactl client show DEVICE` names the subscriber, whom you ask at once. If the CA states a compromise or no reason, [report the key as stolen](doubts.md#a-stolen-time-stamping-unit). Otherwise register the next unit, and remove this one.',
     ja: '認証局がタイムスタンプユニットの証明書を失効させました。`taactl client show DEVICE` で加入者を確認し、すぐに問い合わせてください。失効の理由が鍵の危殆化の場合や、理由が示されていない場合は、[鍵の盗難を報告](doubts.md#タイムスタンプユニットの鍵の盗難)します。それ以外の場合は、次のユニットを登録して、このユニットを削除します。',
   }),

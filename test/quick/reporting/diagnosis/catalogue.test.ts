@@ -20,7 +20,6 @@ const GENERAL = [
   'TaaNotWatched',
   'TaaOrderWaits',
   'TaaPublicEvidenceStale',
-  'TaaTsaClosed',
 ];
 
 test('every alert belongs to a declared finding, and every declared alert exists', (t) => {

@@ -9,6 +9,7 @@ import { LAN_TIMING } from '#raft/timing.js';
 import { NodeReach } from '#sdk/core/node-reach.js';
 import { durNs } from '#base/time/types.js';
 import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
+import type { Member } from '#evidence/members/membership.js';
 import type { SessionRequest } from '#platform/wire/messages.js';
 import { Invariants } from '../checks/invariants.js';
 import { Quorums } from '../checks/quorums.js';
@@ -16,7 +17,7 @@ import { Host, Reference } from '../environment/clock.js';
 import { SimulatedNetwork } from '../environment/network.js';
 import { PeerDatagrams } from '../environment/peer-datagrams.js';
 import { simulatedSign } from '../environment/signatures.js';
-import { clientKey, CLUSTER, makeGenesis, orderCommand, registrationOf } from '../genesis.js';
+import { clientKey, CLUSTER, makeGenesis, memberNamed, orderCommand, registrationOf } from '../genesis.js';
 import { Prng } from '../prng.js';
 import { Scheduler } from '../scheduler.js';
 import type { SimulatedNode } from '../simulated-node.js';
@@ -45,24 +46,27 @@ export class MonitoredCluster {
   readonly #scheduler = new Scheduler();
   readonly #reference = new Reference(this.#scheduler);
   readonly #prng: Prng;
+  readonly #addSite: (member: Pick<Member, 'id' | 'logKey' | 'issuingKey'>) => Site;
   #orders = 0;
   /** When the TSA of each site last got a certificate, or began to ask. */
   readonly #servedAt = new Map<Site, number>();
 
-  constructor(seed: number, trace?: (line: string) => void) {
+  /** @param mayGrow whether `newSite` will be used */
+  constructor(seed: number, trace?: (line: string) => void, mayGrow = false) {
     const scheduler = this.#scheduler;
     const prng = new Prng(seed);
     this.#prng = prng;
     this.udp = new SimulatedNetwork(scheduler, prng.fork());
     const genesis = makeGenesis(3, 'peers', SUPPORTED_VERSION);
     const nodes: SimulatedNode[] = [];
+    const founders = genesis.members.map(({ id }) => id);
     const shared = {
       scheduler,
       genesis,
-      network: new SimulatedNetwork(scheduler, prng.fork()),
+      network: new SimulatedNetwork(scheduler, prng.fork(), mayGrow ? founders : null),
       datagrams: new PeerDatagrams(scheduler, this.udp),
       timing: LAN_TIMING,
-      invariants: new Invariants(new Quorums(nodes, initialMembership(genesis), false)),
+      invariants: new Invariants(new Quorums(nodes, initialMembership(genesis), mayGrow)),
       mutation: {},
       trace: (who: string, what: string) => trace?.(`${(scheduler.now / S).toFixed(1)} ${who} ${what}`),
       ended: () => undefined,
@@ -71,15 +75,18 @@ export class MonitoredCluster {
       isInLedgers: () => true,
       trailingEntries: null,
     };
-    for (const { id, logKey, issuingKey } of genesis.members) {
+    this.#addSite = ({ id, logKey, issuingKey }) => {
       const host = new Host(scheduler, prng.fork(), this.#reference, {
         ratePpb: 10_000,
         coldNs: BigInt(600 * S),
       });
       const context = { ...shared, logKey: ed25519Spki(logKey), issuingKey };
-      this.sites.push(new Site(id, host, prng.fork(), context, this.sites));
-    }
-    nodes.push(...this.sites.map(({ node }) => node));
+      const site = new Site(id, host, prng.fork(), context, this.sites);
+      this.sites.push(site);
+      nodes.push(site.node);
+      return site;
+    };
+    for (const member of genesis.members) this.#addSite(member);
     for (const node of nodes) node.boot();
     this.run(1);
     for (const site of this.sites) site.startMonitors();
@@ -151,15 +158,26 @@ export class MonitoredCluster {
     );
   }
 
+  /** A site whose node does not run yet, and is no member. */
+  newSite(id: string): Site {
+    return this.#addSite(memberNamed(id));
+  }
+
+  start(...sites: readonly Site[]): void {
+    for (const { node } of sites) node.boot();
+    this.run(1);
+    for (const site of sites) site.startMonitors();
+  }
+
   suspendService(): void {
     const scope = { of: 'all', name: '' } as const;
-    this.#order({ command: 'suspendService', scope, from: null, until: null, reason: 'maintenance' });
+    this.order({ command: 'suspendService', scope, from: null, until: null, reason: 'maintenance' });
     demand(this.isSuspended, 'SoundIsOk', () => 'the service was not suspended');
   }
 
   resumeService(): void {
     const [interruption] = this.leader?.node.core?.stateMachine.interruptions() ?? [];
-    this.#order({ command: 'resumeService', service: interruption?.leaf ?? 0, reason: 'done' });
+    this.order({ command: 'resumeService', service: interruption?.leaf ?? 0, reason: 'done' });
     demand(!this.isSuspended, 'SoundIsOk', () => 'the service was not resumed');
   }
 
@@ -173,7 +191,7 @@ export class MonitoredCluster {
     for (const site of this.sites) site.heal();
   }
 
-  #order(order: Parameters<typeof orderCommand>[0]): void {
+  order(order: Parameters<typeof orderCommand>[0]): void {
     this.#orders += 1;
     this.leader?.node.core?.submitSigned(
       orderCommand(order, new Uint8Array(16).fill(this.#orders)),

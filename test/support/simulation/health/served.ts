@@ -10,8 +10,8 @@ export const SETTLED_S = LEASE_S + 40;
 export const ALL = [true, true, true];
 export const NONE = [false, false, false];
 
-export function served() {
-  const cluster = new MonitoredCluster(1);
+export function served({ mayGrow = false } = {}) {
+  const cluster = new MonitoredCluster(1, undefined, mayGrow);
   cluster.startTsas();
   cluster.run(4);
   const leader = cluster.leader as Site;

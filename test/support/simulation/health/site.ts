@@ -2,11 +2,19 @@
 import { currentCriticalSites } from '#node/runtime/backends/node-status.js';
 import { AlarmAges } from '#node/runtime/metrics/alarm-ages.js';
 import { FindingBoard } from '#node/runtime/findings/board.js';
+import { reportOf } from '#node/runtime/findings/node-report.js';
+import { joinFindings } from '#node/runtime/findings/shown.js';
+import { PeerMonitor } from '#node/runtime/monitors/peers.js';
+import { knownMembers } from '#node/core/membership/reconciler.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { NodeWarning } from '#platform/wire/facts/findings.js';
+import type { NodeReport } from '#reporting/diagnosis/alarm-mail/alarms.js';
 import { LinkMonitor } from '#node/runtime/monitors/links.js';
 import { ProgressMonitor } from '#node/runtime/monitors/progress.js';
 import { ReplicationMonitor } from '#node/runtime/monitors/replication.js';
 import { ServiceMonitor, type ServiceFigures } from '#node/runtime/monitors/service.js';
 import type { Environment, NodeSigner, SigningKey } from '#node/core/environment.js';
+import type { NodeCore } from '#node/core/node.js';
 import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { nodeId } from '#raft/types.js';
 import type { Host } from '../environment/clock.js';
@@ -29,6 +37,8 @@ export class Site {
   readonly hungFiles = new Set<DiskFile | 'probe'>();
   /** A firewall drops whatever TSAs send here. */
   isClientPortClosed = false;
+  /** What the index of past audits would report, which is not simulated. */
+  indexWarnings: readonly NodeWarning[] = [];
   readonly #hungWrites: (() => void)[] = [];
   readonly #context: NodeContext;
   readonly #peers: () => readonly Site[];
@@ -38,6 +48,9 @@ export class Site {
   #replication!: ReplicationMonitor;
   #progress!: ProgressMonitor;
   #service!: ServiceMonitor;
+  #silences!: PeerMonitor;
+  /** The process that `#service` watches. */
+  #watched: NodeCore | null = null;
 
   constructor(id: string, host: Host, prng: Prng, context: NodeContext, sites: readonly Site[]) {
     this.#context = context;
@@ -84,6 +97,37 @@ export class Site {
     return this.node.life.alive && this.board.active('SERVICE_LOST').length > 0;
   }
 
+  /** What the node passes to its mailer of alarms. */
+  report(): NodeReport {
+    const { core } = this.node;
+    if (core === null) throw new Error('the node does not run');
+    const link = [...this.#silences.warnings, ...this.#links.warnings];
+    const warnings = { link, disk: this.#progress.warnings, index: this.indexWarnings };
+    return reportOf({
+      core,
+      raft: core.raft,
+      served: {
+        impairments: () => this.unready,
+        explainedImpairments: [...core.impairmentDetails(), ...this.#progress.impairments],
+        findings: (logged = []) => joinFindings({ warnings, notes: {} }, logged, this.unready),
+        clockStatus: null,
+      },
+      service: this.#service,
+      logged: this.board.all,
+    });
+  }
+
+  /** Ends the process as `systemctl stop` does: first the core, then the monitors. */
+  stop(): void {
+    const { core, life } = this.node;
+    this.node.isStopping = true;
+    core?.stop(() => {
+      if (!life.alive) return;
+      this.#service.close();
+      this.node.kill('has stopped');
+    });
+  }
+
   /** To be called once the node has started. */
   startMonitors(): void {
     const { core, life, disk } = this.node;
@@ -109,6 +153,7 @@ export class Site {
       replication: this.#replication,
       links: this.#links,
     });
+    this.#watchSilences();
     this.startServiceMonitor();
   }
 
@@ -116,7 +161,8 @@ export class Site {
   startServiceMonitor(): void {
     const { core } = this.node;
     if (core === null) throw new Error('the node does not run');
-    (this.#service as ServiceMonitor | undefined)?.close();
+    if (this.#watched === core) this.#service.close();
+    this.#watched = core;
     const replication = this.#replication;
     const links = this.#links;
     this.#service = new ServiceMonitor({ core, findings: this.board, replication, links });
@@ -161,6 +207,30 @@ export class Site {
     clock?.assumptionBroke();
   }
 
+  #watchSilences(): void {
+    const dialled = (): readonly string[] => {
+      const view = this.node.core?.stateMachine.membership();
+      return (view === undefined ? [] : knownMembers(view))
+        .map(({ id }) => id)
+        .filter((id) => id !== this.node.id);
+    };
+    const silences = new PeerMonitor(dialled, this.alarms, () => this.#context.scheduler.now / MS);
+    this.#silences = silences;
+    const check = (): void => {
+      for (const peer of dialled()) {
+        const isHeard = this.#peers().some((site) => site.node.id === peer && site.#reaches(this));
+        const lost = {
+          kind: 'lost',
+          wasOpen: true,
+          error: new RpcError('UNREACHABLE', 'connect ECONNREFUSED'),
+        } as const;
+        silences.onEvent({ peer, lane: 'control', ...(isHeard ? { kind: 'opened' } : lost) });
+      }
+      silences.check();
+    };
+    this.#checkEvery(5 * S, { check, close: () => silences.close() });
+  }
+
   #thaw(): void {
     this.hungFiles.clear();
     for (const write of this.#hungWrites.splice(0)) write();
@@ -176,7 +246,7 @@ export class Site {
   }
 
   /** Replaces a monitor's real timer by a simulated one. */
-  #checkEvery(interval: number, monitor: LinkMonitor | ReplicationMonitor): void {
+  #checkEvery(interval: number, monitor: Pick<LinkMonitor, 'check' | 'close'>): void {
     monitor.close();
     this.#context.scheduler.inLife(this.node.life, interval, () => {
       monitor.check();
@@ -199,7 +269,7 @@ export class Site {
     this.#checkEvery(2 * S, this.#links);
     return {
       ...env,
-      logger: this.alarms,
+      logger: this.board,
       transport: { ...env.transport, send, onMessage: this.#links.attach(env.transport) },
       signer: this.#onTokens(env.signer),
       storage: {

@@ -50,6 +50,23 @@ test('TSAs that their owners shut down are notes and no loss of service, also af
   t.deepEqual(reporting(), ALL, 'an earlier shutdown hides no later loss');
 });
 
+test('a shutdown just before an orderly power-off of all nodes is no loss of service afterwards', (t) => {
+  const { cluster, reporting } = served();
+  // The monitors look every five seconds, and have just done so.
+  for (const site of cluster.sites) site.startServiceMonitor();
+  for (const site of cluster.sites) cluster.shutDown(site);
+  cluster.run(0.5);
+  for (const site of cluster.sites) site.stop();
+  cluster.run(10);
+  cluster.start(...cluster.sites);
+  cluster.run(SETTLED_S + 20);
+  t.deepEqual(reporting(), NONE);
+  t.deepEqual(
+    cluster.sites.map(({ shutDowns }) => shutDowns.tsas.length),
+    [3, 3, 3],
+  );
+});
+
 test('a firewall before the last TSA that runs is a loss of service, although the others were shut down', (t) => {
   const { cluster, leader, one, other, reporting } = served();
   for (const site of [one, other]) cluster.shutDown(site);

@@ -7,7 +7,7 @@ export interface TestMailResponse {
    */
   'server'?: (string);
   /**
-   * To whom the message was addressed.
+   * To whom the message was addressed, separated by commas. After a failure, only the first address that failed.
    */
   'recipient'?: (string);
   /**
@@ -30,7 +30,7 @@ export interface TestMailResponse__Output {
    */
   'server': (string);
   /**
-   * To whom the message was addressed.
+   * To whom the message was addressed, separated by commas. After a failure, only the first address that failed.
    */
   'recipient': (string);
   /**
