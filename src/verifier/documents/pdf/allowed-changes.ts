@@ -118,6 +118,7 @@ export class Comparison {
       if (!(await this.#follows(pageRules, page, page))) return { code: 'PAGE_DIFFERS', page: i + 1 };
     for (const field of extensibleFields)
       if (!(await this.#isAtMostSigned(field))) return { code: 'FORM_DIFFERS' };
+    if (!(await this.#hasSameEmbeddedCopy())) return { code: 'CATALOG_DIFFERS' };
     const root = old.get('Root');
     const [a, b] = await this.#dictionaries(root, current.get('Root'));
     if (!isSameReference(a.get('Pages'), b.get('Pages'))) return { code: 'PAGE_TREE_DIFFERS' };
@@ -135,6 +136,21 @@ export class Comparison {
     // If the catalog has moved, links still lead to its old number.
     const hasMoved = !isSameReference(root, current.get('Root'));
     return hasMoved && !(await this.#follows(catalogRules, root, root)) ? { code: 'CATALOG_DIFFERS' } : null;
+  }
+
+  /**
+   * LibreOffice opens the copy of the document that `/AdditionalStreams` names, in place of the pages. It may
+   * take that entry from any trailer. A signing program may leave the entry out of its own trailer.
+   */
+  async #hasSameEmbeddedCopy(): Promise<boolean> {
+    const copiesOf = ({ sections }: Revision): readonly Entry[] =>
+      sections.map(({ trailer }) => trailer.get('AdditionalStreams')).filter((entry) => entry !== undefined);
+    const stamped = copiesOf(this.#before);
+    const current = copiesOf(this.#after);
+    const added = current.slice(0, current.length - stamped.length);
+    for (const entry of [stamped[0], ...added])
+      if (!(await this.equality.areEqual(stamped[0], entry, null))) return false;
+    return true;
   }
 
   async #dictionaries(a: Entry, b: Entry): Promise<readonly [Dictionary, Dictionary]> {
