@@ -27,7 +27,8 @@ export class ZipBudget {
     const digest = contentKey(file);
     if (this.#seen.has(digest)) return true;
     const proof = kind === 'proof' ? orNull(() => decodeProofFile(file)) : null;
-    const size = (proof?.files ?? [file]).reduce((sum, part) => sum + decodedSize(part), 0);
+    const items = (proof?.files ?? [file]).reduce((sum, part) => sum + decodedSize(part), 0);
+    const size = items + file.length;
     const list = hourlyListIn(file);
     const keys = list === null ? [...(proof?.stamps.keys() ?? [])] : [`${list.device} ${list.hour}`];
     const sums = keys.map((key) => [key, (this.#onDemand.get(key) ?? 0) + size] as const);
