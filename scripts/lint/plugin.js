@@ -3,6 +3,7 @@
 import { boundaries } from './boundaries.js';
 import { noCallByRole, noGeneratedTypes } from './cluster-client.js';
 import { noSentences } from './no-sentences.js';
+import { stepsOfCheck } from './steps-of-check.js';
 import { noPackedDeclaration, noSpreadLiteral } from './packing.js';
 import { subpathImports } from './subpath-imports.js';
 
@@ -30,6 +31,7 @@ export default {
     'no-generated-types': noGeneratedTypes,
     'no-call-by-role': noCallByRole,
     'no-sentences': noSentences,
+    'steps-of-check': stepsOfCheck,
     'no-packed-declaration': noPackedDeclaration,
     'no-spread-literal': noSpreadLiteral,
     'pure-syntax': forbidding({ ...impureSyntax, AwaitExpression: 'pure code is synchronous' }),

@@ -36,20 +36,15 @@ export async function requireOutputFile(flag: string, path: string, kind: Output
 }
 
 /**
- * Whether a token matches the file, or bears its full name. `taactl check` also guesses that `a.tsr` belongs to the report `a.html` once
- * `a.pdf` has been altered. That guess must not keep the report of the alteration from being written.
+ * Whether a token matches the file, or bears its full name. `taactl check` also compares `a.tsr` with the report `a.html` once
+ * `a.pdf` is gone. That guess must not keep the report of the loss from being written.
  */
 async function hasStamp(path: string): Promise<boolean> {
   const { documentFiles } = await import('../commands/check/document-files.js');
-  const { namesakeFinder } = await import('#verifier/documents/names.js');
-  const { Digests } = await import('#verifier/documents/pairing/digests.js');
-  const { pairFiles } = await import('#verifier/documents/pairing/pairs.js');
+  const { matchFolder } = await import('#verifier/documents/matching/matches.js');
   const { files } = documentFiles([path]);
-  const { links } = await pairFiles(files, new Digests(), () => undefined);
-  const namesakesOf = namesakeFinder(files);
+  const { links } = await matchFolder({ files, containers: new Map() });
   const output = files.find(({ name }) => name === normalize(path));
   const stamps = (output && links.get(output)) ?? [];
-  return stamps.some(
-    ({ isMatched, stampFile, via = stampFile }) => isMatched ?? namesakesOf(via.name).isFullName,
-  );
+  return stamps.some(({ hashed, bearsFullName }) => hashed !== null || bearsFullName);
 }

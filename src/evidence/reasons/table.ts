@@ -418,6 +418,12 @@ export const reasonTable = {
   OTHER_FILE_MATCHES: cause<{ readonly file: string }>(),
   /** The stamp that is named after this file is for another file. */
   STAMP_OF_OTHER_FILE: cause<{ readonly stampFile: string; readonly file: string }>(),
+  /** The document is listed because a stamp file of the period bears its name, and does not match it. */
+  NAMED_STAMP_IN_PERIOD: cause<{ readonly stampFile: string; readonly at: TaiNs }>(),
+  /** The stamp covers only a part of a PDF or of a CAdES file, and the name of that file calls for another program. */
+  PART_UNDER_OTHER_NAME: cause<{ readonly format: 'pdf' | 'cades' }>(),
+  /** Give the file the ending of its format, look at it, and check it again. */
+  RENAME_AND_LOOK: advice<{ readonly ending: string }>('review'),
   /** The stamp is not for the signature that holds it. */
   STAMP_OF_OTHER_SIGNATURE: cause('askSender'),
   /** The document was signed as text, so its line ends do not count. */
@@ -509,7 +515,7 @@ export const reasonTable = {
   /** The PDF lacks its end, as after an interrupted download. */
   PDF_CUT_OFF: cause('askSender'),
   /** The file is named like a PDF, but is a CAdES signature. */
-  CADES_NAMED_PDF: cause('askSender'),
+  CADES_NAMED_PDF: cause(),
   /** The file is named like a CAdES signature, but is none. */
   NOT_CADES: cause('askSender'),
   /** A signature is malformed. */

@@ -3,12 +3,20 @@
 import { hexOf, latin1Of } from '#base/bytes.js';
 import type { UnsearchedPart } from '#evidence/reasons/table.js';
 import { revisionComparer } from './pdf/revisions.js';
-import { checkLink, checkStampFile, type Link } from './pairing/detached.js';
-import type { Digests } from './pairing/digests.js';
+import { checkLink, checkStampFile, type Link } from './matching/detached.js';
+import type { Digests } from './matching/digests.js';
+import { datesFile, formatByName } from './hashed.js';
 import { requireFewSignatures } from './limits.js';
 import { recall } from './memory.js';
 import { isPdfName, withoutExtension } from './names.js';
-import { containerNotOpened, outcomeOfError, outcomes, unlessUnreadable, unsupported } from './outcomes.js';
+import {
+  containerNotOpened,
+  misnamed,
+  outcomeOfError,
+  outcomes,
+  unlessUnreadable,
+  unsupported,
+} from './outcomes.js';
 import { isCutOff } from './pdf/cut-off.js';
 import { findPdfStamps, hasPdfHeader } from './pdf/stamps.js';
 import type { Outcome } from './rows.js';
@@ -42,10 +50,6 @@ export interface StampSearch {
   readonly links: readonly Link[];
   /** Detached signatures without a stamp. They can only cause warnings. */
   readonly bareLinks?: readonly Link[] | undefined;
-  /** Adds to `links`, or leaves some out, once the file is open. */
-  readonly chooseLinks?:
-    | ((links: readonly Link[], source: ByteSource) => Promise<readonly Link[]>)
-    | undefined;
   /** False if the stamps in the file itself belong to another line. */
   readonly isSearched: boolean;
   readonly withHash: boolean;
@@ -63,7 +67,7 @@ export interface FoundStamps {
 
 /** Never throws, whatever the files hold. */
 export async function findStampsOfDocument(
-  { file, links, bareLinks = [], chooseLinks, isSearched, withHash }: StampSearch,
+  { file, links, bareLinks = [], isSearched, withHash }: StampSearch,
   digests: Digests,
 ): Promise<FoundStamps> {
   const checkLinks = async (
@@ -76,9 +80,8 @@ export async function findStampsOfDocument(
   };
   try {
     return await withSource(file, async (source) => {
-      const found = (await chooseLinks?.(links, source)) ?? links;
-      requireFewSignatures(found.length);
-      const beside = await checkLinks(found, { file, source, digests });
+      requireFewSignatures(links.length);
+      const beside = await checkLinks(links, { file, source, digests });
       const inside: readonly Found[] = isSearched
         ? await recall(file, 'stamps inside', () => findEmbeddedStamps(file.name, source)).catch(
             (error: unknown) => [outcomeOfError(error)],
@@ -94,7 +97,8 @@ export async function findStampsOfDocument(
       const compare: typeof compareAfter = (end) =>
         recall(file, `revisions after ${end} with ${signedEnds.join()}`, () => compareAfter(end));
       // The stamps come first, so that signatures cannot use up the limits of the comparison.
-      const findings = await withLaterRevisions([...outer, ...inner.filter((one) => !isMoot(one))], compare);
+      const stamps = await withLaterRevisions([...outer, ...inner.filter((one) => !isMoot(one))], compare);
+      const findings = stamps.map((one) => underName(one, file.name));
       const signatures = await withLaterRevisions(
         [...beside, ...inside, ...bare].filter(isBareSignature),
         compare,
@@ -120,6 +124,17 @@ export async function findStampsOfDocument(
       isUnread: error instanceof ReadError,
     };
   }
+}
+
+/** Takes the date away from a stamp that leaves bytes out which the program for this name could show. */
+function underName(finding: StampFinding, name: string): StampFinding {
+  if (!isStamp(finding) || finding.fault !== null) return finding;
+  const { hashed } = finding;
+  if (hashed !== undefined && datesFile(hashed, name)) return finding;
+  return {
+    ...finding,
+    fault: misnamed(hashed?.kind === 'pdf' ? 'pdf' : 'cades', formatByName(name) === 'pdf'),
+  };
 }
 
 /** A PDF has its stamps at its end, so a download that was interrupted looks unstamped or edited. */
@@ -152,7 +167,6 @@ export const lacksOnlyStamp = (finding: StampFinding): boolean =>
   isUnopened(finding) ||
   finding === outcomes.notPdf ||
   finding === outcomes.cutOff ||
-  finding === outcomes.cadesNamedPdf ||
   (!isStamp(finding) && finding.answer === 'unstampedBytes');
 
 const isUnopened = (finding: StampFinding): boolean => !isStamp(finding) && finding.answer === 'notOpened';

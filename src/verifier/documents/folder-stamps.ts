@@ -1,227 +1,195 @@
-/** Examines each document of a folder together with the stamp files that belong to it. */
+/** Lists the documents of a folder, and compares each with the stamps in it and with the stamp files that are linked to it. */
 
 import { hexOf } from '#base/bytes.js';
-import type { TaiNs } from '#base/time/types.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { Reason } from '#evidence/reasons/reason.js';
-import { lacksOnlyStamp, type FoundStamps } from './document-stamps.js';
+import { findStampsOfDocument, lacksOnlyStamp, type FoundStamps } from './document-stamps.js';
 import { isAsked, type Folder } from './folder.js';
-import { addTo, baseName } from './names.js';
-import { namedAfterOther, notCountedFor, outcomes, unlessUnreadable } from './outcomes.js';
-import { copyFinder } from './pairing/copies.js';
-import { findCountingStamps } from './pairing/counting.js';
-import type { Link } from './pairing/detached.js';
-import { isFromOutside, isKeptFor, pairFolder } from './pairing/pairs.js';
-import { earliestWithin, type PeriodOptions } from './period.js';
-import type { Outcome, PackedFile } from './rows.js';
-import { withOpenFile, type DocumentFile } from './source.js';
-import { isStamp, type StampFinding } from './stamp.js';
-import { isStampMismatch, notSearched, warningsOfContents, type Warning } from './warnings.js';
+import { MAX_SIGNATURES } from './limits.js';
+import type { Link } from './matching/detached.js';
+import { matchFolder, type Matches } from './matching/matches.js';
+import { addTo } from './names.js';
+import { outcomes } from './outcomes.js';
+import type { PackedFile } from './rows.js';
+import type { DocumentFile } from './source.js';
+import { isStamp } from './stamp.js';
+import { notSearched, warningsOfContents, type Warning } from './warnings.js';
 
+/** A document that was compared with `links`. Nothing has decided yet which of these count. */
 export interface FileWithStamps extends FoundStamps {
   readonly file: DocumentFile;
+  readonly links: readonly Link[];
+  /** Compares the document with other links in place of those. */
+  readonly compareWith: (links: readonly Link[]) => Promise<FileWithStamps>;
   /** If it is a stamped ZIP file. */
-  readonly contents?: readonly PackedFile[];
-  /** If it lies in a stamped ZIP file. */
-  readonly stampsOfZip?: readonly StampFinding[];
-  /** Times of the stamps that match the document, also of those that do not count for it. The earliest within the period is among them. */
-  readonly matchingTimes?: readonly TaiNs[];
-  /** The times of the tokens that are named after the document, and do not match it. */
-  readonly namesakeTimes?: readonly TaiNs[];
+  readonly zip?: ZipContents;
+  /** The stamped ZIP file in which it lies. */
+  readonly container?: DocumentFile;
 }
 
-interface Options extends PeriodOptions {
+interface ZipContents {
+  readonly contents: readonly PackedFile[];
+  /** The files that have no stamp of their own. */
+  readonly plainFiles: readonly DocumentFile[];
+  readonly warnings: readonly Warning[];
+  readonly remarks: readonly Reason[];
+}
+
+export interface FindOptions {
+  /** Computes the SHA-256 of each document, which may take a second pass over it. */
   readonly withHashes?: boolean;
+  /** @param fileCount includes the files in ZIP files */
   readonly onProgress?: (filesDone: number, fileCount: number) => void;
 }
 
-/**
- * Yields one result for each document that is not skipped. Stamp files and the contents of a stamped ZIP file appear within that result.
- * A file in the ZIP file gets a result too if it has a stamp of its own.
- * @param judge is asked only which of several stamps count (./pairing/counting.ts)
- */
+/** Yields each document that is not skipped. The files in a stamped ZIP file follow it, if they may have stamps of their own. */
 export async function* findStampsInFolder(
   folder: Folder,
-  judge: Judge,
-  options: Options,
+  options: FindOptions,
 ): AsyncGenerator<FileWithStamps, void> {
-  const { withHashes = false, onProgress } = options;
-  const { files, skipped, zips, containers } = folder;
-  const asked = files.filter(isAsked);
-  const pairs = folder.pairs ?? (await pairFolder(folder, onProgress));
-  const { digests } = pairs;
-  const links = new Map(pairs.links);
-  const paired = new Set([...links.values()].flat().flatMap(({ stampFile, via }) => [stampFile, via]));
-  /** These are compared with their documents, which get the warnings. */
-  const bareSignatures = new Set([...pairs.bareLinks.values()].flat().map(({ stampFile }) => stampFile));
-  const isAlone = (file: DocumentFile): boolean =>
-    !links.has(file) && !paired.has(file) && !skipped.has(file);
-  const isOutsider = (link: Link, file: DocumentFile): boolean =>
-    link.isOfTwin === true || isFromOutside(link, file, folder);
-  /** A document whose stamp file is named after it and lies beside it needs no stamp of an identical file. */
-  const mayBeCopy = (file: DocumentFile): boolean =>
-    links.get(file)?.every((link) => link.isNamed !== true || isOutsider(link, file)) ?? isAlone(file);
-  const linksOfCopy = asked.some(mayBeCopy) ? copyFinder(links, digests) : () => Promise.resolve([]);
-  // A ZIP file is a document only if it is stamped, which must be known before the files in it are examined.
-  for (const zip of [...zips.keys()].filter(isAlone)) {
-    const found = (await unlessUnreadable(withOpenFile(zip, (source) => linksOfCopy(zip, source)))) ?? [];
-    if (found.length > 0) links.set(zip, found);
-  }
-  const documents = new Set([
-    ...links.keys(),
-    ...asked.filter((file) => isAlone(file) && zips.get(file) !== null),
-  ]);
-  let filesDone = asked.length - documents.size;
-
-  /** The stamp files that have counted for a document. */
-  const counting = new Set<DocumentFile>();
-  /** Those that have not counted for a document, and what their own line says about that. */
-  const ignored = new Map<DocumentFile, Outcome>();
-
-  /** Identical files share one list of times, which is as long as they are many. So each list is searched only once. */
-  const earliestTimes = new Map<readonly TaiNs[], readonly TaiNs[]>();
-  const earliestOf = (times: readonly TaiNs[]): readonly TaiNs[] => {
-    const earliest = earliestTimes.get(times) ?? earliestWithin(times, options);
-    earliestTimes.set(times, earliest);
-    return earliest;
-  };
-
-  const findStampsWithLinks = async (
-    file: DocumentFile,
-    stampsOfZip: readonly StampFinding[] = [],
-  ): Promise<FileWithStamps> => {
-    const own = links.get(file) ?? [];
-    const candidates = {
-      file,
-      links: own,
-      bareLinks: pairs.bareLinks.get(file),
-      isSearched: (!paired.has(file) || ignored.has(file)) && !zips.has(file),
-      withHash: withHashes,
-      isOutsider: (link: Link) => isOutsider(link, file),
-      hasStampOfItsName: own.some((link) => isKeptFor(link, file, folder)),
-      linksOfCopy: mayBeCopy(file) ? linksOfCopy : null,
-      stampsOfZip,
-    };
-    const {
-      examined,
-      links: counted,
-      matchingTimes = [],
-    } = await findCountingStamps(candidates, digests, judge);
-    for (const { stampFile } of counted) counting.add(stampFile);
-    for (const { stampFile, isMatched } of own)
-      if (!counting.has(stampFile))
-        ignored.set(stampFile, isMatched ? notCountedFor(file.name) : namedAfterOther(baseName(file.name)));
-    return {
-      ...examined,
-      file,
-      matchingTimes: [...matchingTimes, ...(pairs.matchingTimes.get(file) ?? []).flatMap(earliestOf)],
-      namesakeTimes: pairs.namesakeTimes.get(file) ?? [],
-    };
-  };
-
-  const findStampsInFile = async (
-    file: DocumentFile,
-    stampsOfZip?: readonly StampFinding[],
-  ): Promise<FileWithStamps> => {
-    const examined = await findStampsWithLinks(file, stampsOfZip);
-    digests.forget(file);
-    onProgress?.(++filesDone, asked.length);
-    const namesake = pairs.namedAfter.get(file);
-    const isClosedZip = zips.get(file)?.answer === 'unreadable';
-    return {
-      ...(namesake === undefined
-        ? examined
-        : explainLoneStamps(examined, namedAfterOther(baseName(namesake.name)))),
-      ...(isClosedZip && { warnings: [notUnpacked, ...(examined.warnings ?? []).filter(isStampMismatch)] }),
-    };
-  };
-
-  const hashIfAsked = async (file: DocumentFile): Promise<string | null> => {
-    const digest = withHashes ? await digests.digestOf(file, 'sha256') : undefined;
-    return digest === undefined ? null : hexOf(digest);
-  };
-
-  /** The files in it get a line only for stamps of their own. */
-  const findStampsInZip = async (
-    zip: DocumentFile,
-    entries: readonly DocumentFile[],
-  ): Promise<readonly FileWithStamps[]> => {
-    const outer = await findStampsInFile(zip);
-    const stampsOfZip = outer.findings
-      .filter(isStamp)
-      .map((stamp) => ({ ...stamp, remarks: byStampOfZip, zip: zip.name }));
-    const contents: PackedFile[] = [];
-    const lines: FileWithStamps[] = [];
-    const warnings: [file: string, Warning][] = [];
-    /** A file that has no line of its own brings the ZIP file into its periods. */
-    const onLineOfZip = [outer];
-    const timesOfZip = stampsOfZip.map(({ time }) => time);
-    let isAnyUnread = false;
-    for (const entry of entries) {
-      const inner = documents.has(entry) ? await findStampsInFile(entry, stampsOfZip) : undefined;
-      const sha256 = inner === undefined ? await hashIfAsked(entry) : inner.sha256;
-      const path = entry.name.slice(zip.name.length + 1);
-      contents.push({ file: path, sha256 });
-      if (inner === undefined) continue;
-      if (inner.findings.every(lacksOnlyStamp)) onLineOfZip.push(inner);
-      // A password, for example, does not keep the stamp of the ZIP file from covering its files.
-      if (inner.isUnread === true && !inner.findings.some(isStamp)) {
-        isAnyUnread = true;
-        warnings.push([path, notUnpacked]);
-      } else if (!inner.findings.every(lacksOnlyStamp))
-        lines.push({ ...inner, stampsOfZip, matchingTimes: [...(inner.matchingTimes ?? []), ...timesOfZip] });
-      else if (!bareSignatures.has(entry))
-        for (const warning of inner.warnings ?? []) warnings.push([path, warning]);
-    }
-    const remarks = remarksOnContents(entries.length, isAnyUnread);
-    return [
-      {
-        ...outer,
-        findings: outer.findings.map((one) => ({ ...one, remarks: one.remarks ?? remarks })),
-        warnings: [...(outer.warnings ?? []), ...warningsOfContents(warnings)],
-        matchingTimes: onLineOfZip.flatMap(({ matchingTimes = [] }) => matchingTimes),
-        namesakeTimes: onLineOfZip.flatMap(({ namesakeTimes = [] }) => namesakeTimes),
-        contents,
-      },
-      ...lines,
-    ];
-  };
-
-  const stampedZips = new Map<DocumentFile, DocumentFile[]>();
-  for (const [entry, zip] of containers)
-    if (links.get(zip)?.some(({ isMatched }) => isMatched) === true) addTo(stampedZips, zip, entry);
-  for (const file of documents) {
-    const entries = stampedZips.get(file);
-    const container = containers.get(file);
-    if (entries !== undefined) yield* await findStampsInZip(file, entries);
-    else if (container === undefined || !stampedZips.has(container)) {
-      const examined = await findStampsInFile(file);
-      yield examined.findings.length > 0
-        ? examined
-        : {
-            ...examined,
-            findings: [zips.get(file) ?? { ...outcomes.noStamp, remarks: pairs.remarks.get(file) }],
-          };
-    }
-  }
-  // A token that no document has accepted must not leave the check.
-  for (const [file, why] of ignored)
-    if (!counting.has(file) && !documents.has(file))
-      yield explainLoneStamps(await findStampsWithLinks(file), why);
+  const matches = folder.matches ?? (await matchFolder(folder, options.onProgress));
+  yield* new FolderStamps(folder, matches, options).documents();
 }
-
-/** Replaces "no file here matches it" with the reason why the stamp file has no document. */
-const explainLoneStamps = (examined: FileWithStamps, fault: Outcome): FileWithStamps => ({
-  ...examined,
-  findings: examined.findings.map((finding) =>
-    isStamp(finding) && finding.fault === outcomes.contentMissing ? { ...finding, fault } : finding,
-  ),
-});
 
 const notUnpacked = notSearched('packedFile');
-const byStampOfZip: readonly Reason[] = [{ code: 'STAMP_OF_ZIP' }];
 
-function remarksOnContents(count: number, isAnyUnread: boolean): readonly Reason[] {
-  const contents: Reason = { code: 'ZIP_CONTENTS', count };
-  return isAnyUnread ? [contents, { code: 'ZIP_PARTLY_UNPACKED' }] : [contents];
+export class FolderStamps {
+  readonly #folder: Folder;
+  readonly #matches: Matches;
+  readonly #options: FindOptions;
+  /** The stamps in these files belong to the lines of their documents. */
+  readonly #linked: ReadonlySet<DocumentFile | undefined>;
+  readonly #bareSignatures: ReadonlySet<DocumentFile>;
+  readonly #documents: ReadonlySet<DocumentFile>;
+  /** The stamp files of the files in a stamped ZIP file that cannot be unpacked. */
+  readonly #ofUnreadEntries = new Set<DocumentFile>();
+
+  constructor(folder: Folder, matches: Matches, options: FindOptions) {
+    this.#folder = folder;
+    this.#matches = matches;
+    this.#options = options;
+    this.#linked = new Set(
+      [...matches.links.values()].flat().flatMap(({ stampFile, via }) => [stampFile, via]),
+    );
+    this.#bareSignatures = new Set([...matches.bareLinks.values()].flat().map(({ stampFile }) => stampFile));
+    // A ZIP file that could be opened is a folder, unless it has a stamp.
+    const isDocument = (file: DocumentFile): boolean =>
+      !this.#linked.has(file) &&
+      !folder.skipped.has(file) &&
+      (folder.zips.get(file) !== null || this.#firstLinksOf(file).length > 0);
+    this.#documents = new Set([...matches.links.keys(), ...folder.files.filter(isAsked).filter(isDocument)]);
+  }
+
+  async *documents(): AsyncGenerator<FileWithStamps, void> {
+    const { files, containers } = this.#folder;
+    const fileCount = files.filter(isAsked).length;
+    let filesDone = fileCount - this.#documents.size;
+    const step = (): void => this.#options.onProgress?.(++filesDone, fileCount);
+    const entriesByZip = new Map<DocumentFile, DocumentFile[]>();
+    for (const [entry, zip] of containers) addTo(entriesByZip, zip, entry);
+    // A stamp on a part of a ZIP file says nothing about the files in it.
+    for (const zip of entriesByZip.keys())
+      if (!this.#firstLinksOf(zip).some(({ hashed }) => hashed?.kind === 'whole')) entriesByZip.delete(zip);
+    for (const file of this.#documents) {
+      const entries = entriesByZip.get(file);
+      if (entries !== undefined) yield* await this.#compareZip(file, entries, step);
+      else if (!entriesByZip.has(containers.get(file) as DocumentFile))
+        yield await this.#compare(file, this.#firstLinksOf(file));
+      else continue;
+      step();
+    }
+  }
+
+  /** The stamps in a stamp file that has counted for no document; null if that file has a line already. */
+  async findAlone(stampFile: DocumentFile): Promise<FileWithStamps | null> {
+    const hasLine = this.#documents.has(stampFile) || this.#ofUnreadEntries.has(stampFile);
+    return hasLine ? null : this.#compare(stampFile, [], { isSearched: true });
+  }
+
+  /** A copy without a stamp file is compared with a stamp file of its original, which is nearly always the one that counts. */
+  #firstLinksOf(file: DocumentFile): readonly Link[] {
+    const { links, groups } = this.#matches;
+    const ofCopies = groups.get(file)?.find(({ length }) => length > 0);
+    return links.get(file)?.slice(0, MAX_SIGNATURES) ?? ofCopies?.slice(0, 1) ?? [];
+  }
+
+  async #compare(
+    file: DocumentFile,
+    links: readonly Link[],
+    place: Pick<FileWithStamps, 'zip' | 'container'> & { readonly isSearched?: true } = {},
+  ): Promise<FileWithStamps> {
+    const { bareLinks, remarks, digests } = this.#matches;
+    const { zips } = this.#folder;
+    const isSearched = place.isSearched ?? (!this.#linked.has(file) && !zips.has(file));
+    const withHash = this.#options.withHashes === true;
+    const search = { file, links, bareLinks: bareLinks.get(file), isSearched, withHash };
+    const found = await findStampsOfDocument(search, digests);
+    const withoutStamp = zips.get(file) ?? { ...outcomes.noStamp, remarks: remarks.get(file) };
+    const findings: FoundStamps['findings'] = found.findings.length > 0 ? found.findings : [withoutStamp];
+    const warnings = zips.get(file)?.answer === 'unreadable' ? [notUnpacked] : (found.warnings ?? []);
+    const { zip } = place;
+    return {
+      ...found,
+      ...place,
+      file,
+      links,
+      findings: zip ? findings.map((one) => ({ ...one, remarks: one.remarks ?? zip.remarks })) : findings,
+      warnings: [...warnings, ...(zip?.warnings ?? [])],
+      compareWith: (others) => this.#compare(file, others, place),
+    };
+  }
+
+  async #compareZip(
+    container: DocumentFile,
+    entries: readonly DocumentFile[],
+    step: () => void,
+  ): Promise<readonly FileWithStamps[]> {
+    const contents: PackedFile[] = [];
+    const plainFiles: DocumentFile[] = [];
+    const warnings: [file: string, Warning][] = [];
+    const lines: FileWithStamps[] = [];
+    let isAnyUnread = false;
+    for (const entry of entries) {
+      const path = entry.name.slice(container.name.length + 1);
+      if (!this.#documents.has(entry)) {
+        contents.push({ file: path, sha256: await this.#hashIfAsked(entry) });
+        continue;
+      }
+      // Whether a stamp file from elsewhere counts must not change the line of the ZIP file.
+      const links = this.#firstLinksOf(entry);
+      const ownLinks = links.filter(({ isOwn, document }) => isOwn && document === entry);
+      const own = await this.#compare(entry, ownLinks, { container });
+      contents.push({ file: path, sha256: own.sha256 });
+      step();
+      // A password, for example, does not keep the stamp of the ZIP file from covering its files.
+      if (own.isUnread === true && !own.findings.some(isStamp)) {
+        isAnyUnread = true;
+        for (const { stampFile } of ownLinks) this.#ofUnreadEntries.add(stampFile);
+        warnings.push([path, notUnpacked]);
+        continue;
+      }
+      if (hasNoStamp(own)) plainFiles.push(entry);
+      if (hasNoStamp(own) && !this.#bareSignatures.has(entry))
+        for (const warning of own.warnings ?? []) warnings.push([path, warning]);
+      if (ownLinks.length < links.length) lines.push(await own.compareWith(links));
+      else if (!hasNoStamp(own)) lines.push(own);
+    }
+    const remarks: Reason[] = [{ code: 'ZIP_CONTENTS', count: entries.length }];
+    if (isAnyUnread) remarks.push({ code: 'ZIP_PARTLY_UNPACKED' });
+    const zip = { contents, plainFiles, warnings: warningsOfContents(warnings), remarks };
+    return [await this.#compare(container, this.#firstLinksOf(container), { zip }), ...lines];
+  }
+
+  async #hashIfAsked(file: DocumentFile): Promise<string | null> {
+    const digest = this.#options.withHashes
+      ? await this.#matches.digests.digestOf(file, 'sha256')
+      : undefined;
+    return digest === undefined ? null : hexOf(digest);
+  }
 }
+
+/** Whether the file has nothing that would need a line of its own within a stamped ZIP file. */
+export const hasNoStamp = ({ findings }: FoundStamps): boolean =>
+  findings.every((one) => lacksOnlyStamp(one) || isWithoutStamp(one));
+
+const isWithoutStamp = (finding: FoundStamps['findings'][number]): boolean =>
+  !isStamp(finding) && finding.reasons === outcomes.noStamp.reasons;

@@ -3,7 +3,7 @@
 import { recall } from './memory.js';
 import { isEvidenceName, isSkippedName, mayBeStampName, PROOF_EXTENSION } from './names.js';
 import { outcomeOfError, outcomes, unlessUnreadable } from './outcomes.js';
-import type { Pairs } from './pairing/pairs.js';
+import type { Matches } from './matching/matches.js';
 import { hasPdfHeader } from './pdf/stamps.js';
 import type { Outcome } from './rows.js';
 import { withOpenFile, type DocumentFile } from './source.js';
@@ -20,8 +20,8 @@ export interface Folder {
   readonly zips: ReadonlyMap<DocumentFile, Outcome | null>;
   /** The ZIP file that holds a file. */
   readonly containers: ReadonlyMap<DocumentFile, DocumentFile>;
-  /** Present once the stamp files have been paired with their documents. */
-  readonly pairs?: Pairs;
+  /** Present once the stamp files have been matched with their documents. */
+  readonly matches?: Matches;
 }
 
 export const isAsked = ({ isNeighbour }: DocumentFile): boolean => isNeighbour !== true;

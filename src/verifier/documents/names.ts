@@ -69,6 +69,24 @@ export const folderOf = (name: string): string =>
 export const parentOf = (folder: string): string => folderOf(folder.slice(0, -1));
 export const baseName = (name: string): string => name.slice(folderOf(name).length);
 export const withoutExtension = (name: string): string => name.replace(/\.[^./\\]*$/, '');
+
+/** In lower case; null if there is none, as in `Invoice 2026.04`. Windows drops the dots and spaces at the end of a name. */
+export function endingOf(name: string): string | null {
+  const parts = baseName(name).split('.').slice(1);
+  const ending = parts.map((part) => part.trim()).findLast((part) => part !== '') ?? '';
+  return /\p{L}/u.test(ending) ? ending.toLowerCase() : null;
+}
+
+/** What remains of the name of a stamp file without its extension, if it is named after this file. */
+export const stemsOf = (name: string): ReadonlySet<string> => new Set([name, withoutExtension(name)]);
+
+/** The innermost first. The last is the empty path, which holds every file. */
+export function foldersAround(name: string): readonly string[] {
+  const folders: string[] = [];
+  for (let folder = folderOf(name); folder !== ''; folder = parentOf(folder)) folders.push(folder);
+  return [...folders, ''];
+}
+
 /** Copies between systems change the case of names, and macOS decomposes their kana. */
 const folded = (name: string): string => name.normalize('NFC').toLowerCase();
 
@@ -82,6 +100,22 @@ export function addTo<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Val
   else list.push(value);
 }
 
+/** `Map.groupBy`, which the browsers of some holders lack. */
+export function groupBy<Key, Value>(
+  values: Iterable<Value>,
+  keyOf: (value: Value) => Key,
+): Map<Key, Value[]> {
+  const groups = new Map<Key, Value[]>();
+  for (const value of values) addTo(groups, keyOf(value), value);
+  return groups;
+}
+
+export function cached<Key, Value>(cache: Map<Key, Value>, key: Key, compute: () => Value): Value {
+  const value = cache.get(key) ?? compute();
+  cache.set(key, value);
+  return value;
+}
+
 /** Each token is compared with each file of its name. Further ones are still found by their hash. */
 const MAX_NAMESAKES = 16;
 
@@ -91,22 +125,27 @@ export interface Namesakes<File> {
   readonly isFullName: boolean;
 }
 
-/** @returns a function that lists the files after which a token or a detached signature is named */
+/**
+ * @param simplify is applied to all names before they are compared
+ * @returns a function that lists the files after which a token or a detached signature is named
+ */
 export function namesakeFinder<File extends { readonly name: string }>(
   files: readonly File[],
+  simplify = (name: string): string => name,
 ): (stampName: string) => Namesakes<File> {
+  const keyOf = (name: string): string => folded(simplify(name));
   const index = new Map<string, File[]>();
   return (stampName) => {
     if (index.size === 0)
       for (const file of files)
-        for (const key of new Set([file.name, withoutExtension(file.name)].map(folded)))
+        for (const key of stemsOf(keyOf(file.name)))
           if ((index.get(key)?.length ?? 0) < MAX_NAMESAKES) addTo(index, key, file);
-    const stem = withoutExtension(stampName);
+    const stem = withoutExtension(simplify(stampName));
     const under = (key: string): readonly File[] =>
       index.get(folded(key))?.filter(({ name }) => name !== stampName) ?? [];
     for (const full of [stem, stem.replace(/_(?=[a-z\d]+$)/i, '.')]) {
-      const similar = under(full).filter(({ name }) => folded(name) === folded(full));
-      const same = similar.filter(({ name }) => name === full);
+      const similar = under(full).filter(({ name }) => keyOf(name) === folded(full));
+      const same = similar.filter(({ name }) => simplify(name) === full);
       if (similar.length > 0) return { files: same.length > 0 ? same : similar, isFullName: true };
     }
     return { files: under(stem).filter(({ name }) => !isSkippedName(name)), isFullName: false };

@@ -40,7 +40,6 @@ export const outcomes = {
   noEvidence: outcome('noEvidence', { code: 'NO_EVIDENCE' }),
   notPdf: outcome('unreadable', { code: 'NOT_A_PDF' }),
   cutOff: matching(unjudged(outcome('unreadable', { code: 'PDF_CUT_OFF' }))),
-  cadesNamedPdf: outcome('unreadable', { code: 'CADES_NAMED_PDF' }),
   pdfNotOpened: notOpened('closedPdfPart', { code: 'PDF_NOT_OPENED' }),
   plainAttachment: outcome('notOpened', attachment),
   attachmentNotOpened: notOpened('attachment', attachment),
@@ -50,6 +49,13 @@ export const outcomes = {
   contentsUnreadable: unjudged(outcome('unreadable', { code: 'SIGNATURE_NOT_HEX' })),
   contentsEmpty: unjudged(outcome('noStamp', { code: 'SIGNATURE_EMPTY' })),
 } as const;
+
+/** For a stamp on a part of a file whose name calls for another program. Such a stamp shows edits, but gives no date. */
+export function misnamed(format: 'pdf' | 'cades', isNamedPdf: boolean): Fault {
+  const cause: Reason = isNamedPdf ? { code: 'CADES_NAMED_PDF' } : { code: 'PART_UNDER_OTHER_NAME', format };
+  const ending = format === 'pdf' ? '.pdf' : '.p7m';
+  return matching(unjudged(outcome('cannotTell', cause, { code: 'RENAME_AND_LOOK', ending })));
+}
 
 export const namedAfterOther = (file: string): Outcome =>
   outcome('contentMissing', { code: 'NAMED_AFTER_OTHER_FILE', file });

@@ -10,7 +10,7 @@ import { findStampsOfDocument } from './document-stamps.js';
 import { LimitError, PRINTED_LIMITS } from './limits.js';
 import { certificatePartOf, isReceiptName, type CertificatePart } from './names.js';
 import { outcomeOfError, outcomes } from './outcomes.js';
-import { Digests } from './pairing/digests.js';
+import { Digests } from './matching/digests.js';
 import { isPlainName, listAttachments, readAttachment, type Attachment } from './pdf/attachments.js';
 import { PdfError } from './pdf/errors.js';
 import { PdfFile } from './pdf/file.js';

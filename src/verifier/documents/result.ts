@@ -5,10 +5,8 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import { isCovered } from '#evidence/answer/answer.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { chooseNextStep, type StepFacts } from '#evidence/answer/next-step.js';
 import { gravestFirst } from '#evidence/answer/rankings.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
 import { applyRules } from '#evidence/moment/rules/rule.js';
 import { withoutProspects, type Reason } from '#evidence/reasons/reason.js';
 import type { FoundStamps } from './document-stamps.js';
@@ -23,8 +21,8 @@ import {
   type Outcome,
   type RowAnswer,
 } from './rows.js';
-import { judgeClock, makeRow, type JudgedFinding, type JudgedRow } from './stamp-row.js';
-import { findFault, isStamp, isWithoutDocument, type StampFinding, type Found } from './stamp.js';
+import { makeRow, type JudgedFinding, type JudgedRow } from './stamp-row.js';
+import { findFault, isStamp, type StampFinding, type Found } from './stamp.js';
 import {
   distinctWarnings,
   versionToCompare,
@@ -32,7 +30,7 @@ import {
   warningsOfKey,
   type Warning,
 } from './warnings.js';
-import type { CertificateJudge, Clocked } from './validity/certificate-judge.js';
+import type { Clocked } from './validity/certificate-judge.js';
 
 /** A `DocumentResult` before it has its sentences. */
 export interface JudgedDocument
@@ -145,18 +143,20 @@ function nothingJudged({ byTime, firstFound }: DocumentFacts): DocumentFinding {
 
 const laterVerdict = ({ later }: StampFinding): LaterRevisions['verdict'] => later?.verdict ?? 'unchanged';
 
-/** @param examined with at least one finding @throws only what `judge` throws */
-export async function judgeDocument(
+/** Whether the result is a Yes, a provisional answer or Valid for the document as people see it now. */
+export const isGoodResult = ({ answer }: JudgedDocument): boolean => isGood(answer);
+
+/** The same without Valid, and without a provisional answer that is overdue. */
+export const isAcceptable = ({ answer, overdue }: JudgedDocument): boolean =>
+  isCovered(answer) && overdue === null;
+
+/** @param clocked at least one finding, each with the verdict on its token */
+export function concludeDocument(
   file: string,
-  { findings, signatures = [], warnings = [], sha256 }: FoundStamps,
-  judge: Judge,
-  demandsConfirmed = false,
+  { signatures = [], warnings = [], sha256 }: Omit<FoundStamps, 'findings'>,
+  clocked: readonly Clocked[],
   now?: TaiNs,
-  certificates?: CertificateJudge,
-): Promise<JudgedDocument> {
-  const byTaas: Clocked[] = [];
-  for (const finding of findings) byTaas.push(await withClock(finding, judge, demandsConfirmed));
-  const clocked = (await certificates?.judge(byTaas, signatures)) ?? byTaas;
+): JudgedDocument {
   const hasGoodStamp = clocked.some(
     ({ finding, clock }) =>
       isStamp(finding) &&
@@ -242,20 +242,6 @@ function stepAfter(
   if (['none', 'wait', 'unaudited'].includes(next) && needsReview({ warnings }))
     return { next: 'review', askAgainAt: null };
   return { next, askAgainAt: next === 'wait' ? (facts.askAgainAt ?? null) : null };
-}
-
-/** A stamp that the judge cannot answer yet fails its document, because its answer may turn out to be No. */
-async function withClock(finding: StampFinding, judge: Judge, demandsConfirmed: boolean) {
-  try {
-    return { finding, clock: await judgeClock(finding, judge, demandsConfirmed) };
-  } catch (error) {
-    if (!(error instanceof JudgeNotReady) || !isStamp(finding)) throw error;
-    if (isWithoutDocument(finding)) return { finding: { ...finding, remarks: error.reasons }, clock: null };
-    return {
-      finding: { ...finding, fault: { answer: 'cannotTell', reasons: error.reasons } } as const,
-      clock: null,
-    };
-  }
 }
 
 /** What is wrong with the document comes before what is wrong with the clock. */

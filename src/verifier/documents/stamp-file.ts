@@ -11,7 +11,6 @@ import { readTstInfo, unlessMalformed } from '#evidence/token/tst-info.js';
 import { exceedsHexLimit, HEX_LIMIT, LimitError, MAX_CADES_BYTES } from './limits.js';
 import { isCadesName, isPdfName, isTokenName } from './names.js';
 import { outcomeOfFault, outcomes } from './outcomes.js';
-import { latin1 } from './pdf/objects.js';
 import type { Outcome } from './rows.js';
 import { readSignedData, readSignerInfo, type SignedData } from './signatures/signed-data.js';
 import { readBetween, type ByteSource } from './source.js';
@@ -54,8 +53,7 @@ export async function readStampFile(name: string, source: ByteSource): Promise<S
   if (bytes === null || !isSignedData(bytes)) return { is: 'unreadable', outcome: outcomes.notCades };
   const data = readSignedData(bytes);
   if (data.contentType === oids.timeStampToken) return { is: 'token', bytes };
-  const rest = bytes.subarray(data.bytes.length);
-  return { is: 'cades', data, trailingBytes: rest.every(isPadding) ? 0 : rest.length };
+  return asCades(bytes, data);
 }
 
 /** @throws LimitError, ReadError */
@@ -65,27 +63,18 @@ async function readWhole(source: ByteSource): Promise<Uint8Array> {
   return file;
 }
 
-/** People open such a file as a PDF, so an answer about anything but the PDF that their viewer shows would mislead them. */
+/** People open such a file as a PDF, so it is never the stamp file of another document. */
 async function readNamedLikePdf(source: ByteSource): Promise<StampFile> {
   const file = source.size > MAX_CADES_BYTES ? null : await source.read(0, source.size);
   const data = file && unlessMalformed(() => readSignedData(file));
   if (!file || !data || data.contentType === oids.timeStampToken)
     return { is: 'unreadable', outcome: outcomes.notPdf };
-  return showsOnlySignedPdf(file, data)
-    ? { is: 'cades', data, trailingBytes: 0 }
-    : { is: 'unreadable', outcome: outcomes.cadesNamedPdf };
+  return asCades(file, data);
 }
 
-/** What a viewer looks for when it repairs a PDF. */
-const PDF_SYNTAX = /[\d\s\0]obj|xref|trailer|%PDF-/;
-
-/** Whether the signed PDF stands in the file in one piece, and the unsigned bytes around it hold nothing that a viewer could read. */
-function showsOnlySignedPdf(file: Uint8Array, { bytes, content }: SignedData): boolean {
-  if (content?.buffer !== file.buffer || latin1Of(content.subarray(0, 5)) !== '%PDF-') return false;
-  if (!file.subarray(bytes.length).every(isPadding)) return false;
-  const start = content.byteOffset - file.byteOffset;
-  const around = [file.subarray(0, start), file.subarray(start + content.length)];
-  return !around.some((part) => PDF_SYNTAX.test(latin1.decode(part)));
+function asCades(file: Uint8Array, data: SignedData): StampFile {
+  const rest = file.subarray(data.bytes.length);
+  return { is: 'cades', data, trailingBytes: rest.every(isPadding) ? 0 : rest.length };
 }
 
 /** The digest of the document, as the file states it; null if it is damaged, or a signature without signed attributes. */

@@ -29,7 +29,7 @@ import {
   type Outcome,
   type RowAnswer,
 } from './rows.js';
-import { findFault, hasClockJudged, isStamp, isWithoutDocument, type StampFinding } from './stamp.js';
+import { findFault, isStamp, isWithoutDocument, type FoundStamp, type StampFinding } from './stamp.js';
 
 /** A `CheckRow` before it has its sentences. */
 export type JudgedRow = Omit<Required<CheckRow>, keyof Explained> & Outcome;
@@ -58,13 +58,12 @@ export type ClockVerdict = Partial<Omit<Verdict, 'answer'>> & {
   readonly reasons: readonly Reason[];
 };
 
-/** Null if the time does not matter, because the finding is no stamp, or does not match its document. */
+/** The answer of the TAAs about a token, or what its signature shows if they know nothing. */
 export async function judgeClock(
-  finding: StampFinding,
+  finding: FoundStamp,
   judge: Judge,
   demandsConfirmed: boolean,
-): Promise<ClockVerdict | null> {
-  if (!isStamp(finding) || !hasClockJudged(finding)) return null;
+): Promise<ClockVerdict> {
   const judged = await judge(finding.token, finding.bytes);
   if (judged === null) return withoutEvidence(finding.token, judge);
   if (judged.isSignerUnknown === true)

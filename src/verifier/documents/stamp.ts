@@ -6,7 +6,8 @@ import type { Reason } from '#evidence/reasons/reason.js';
 import { readToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { hashNameOf, mlDsaNamedBy, notJudged, SHAKE_256, tokenHashes } from '#evidence/token/algorithms.js';
 import { readTstInfo } from '#evidence/token/tst-info.js';
-import type { Link } from './pairing/detached.js';
+import type { Link } from './matching/detached.js';
+import type { Hashed } from './hashed.js';
 import type { LaterRevisions } from './pdf/revisions.js';
 import { algorithmNotJudged, outcomeOfFault, outcomes } from './outcomes.js';
 import type { Fault, Outcome, StampKind } from './rows.js';
@@ -40,11 +41,15 @@ export interface FoundStamp {
   readonly time: TaiNs;
   /** Why the token is not shown to be for this document; null if it is. */
   readonly fault: Fault | null;
-  /** The other tokens of the same signature whose bytes it has stamped. */
+  /** The tokens among the attributes of a signature whose bytes it has hashed. */
   readonly coveredTokens?: readonly Uint8Array[];
+  /** It has hashed the whole stamp file `link.via`, and not only the value of a signature in that file. */
+  readonly coversVia?: boolean;
 }
 
 interface Place {
+  /** The bytes of the document that the stamp has hashed. Without them, the stamp dates nothing. */
+  readonly hashed?: Hashed | undefined;
   /** The length of the PDF's revision that the stamp covers, if bytes follow it. */
   readonly revisionEnd?: number | undefined;
   /** What those bytes did. */
@@ -79,6 +84,9 @@ export const withCarried = (found: Found, items: readonly Uint8Array[]): Found =
   items.length > 0 && ('token' in found || isBareSignature(found))
     ? { ...found, carried: [...(found.carried ?? []), items] }
     : found;
+
+export const withHashed = (found: Found, hashed: Hashed): Found =>
+  'token' in found ? { ...found, hashed } : found;
 
 export const isStamp = (finding: StampFinding): finding is StampFinding & FoundStamp => 'token' in finding;
 

@@ -4,7 +4,7 @@ import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { isAsked, type Folder } from './folder.js';
 import { isPdfName } from './names.js';
 import { outcomes, unlessUnreadable } from './outcomes.js';
-import { checkStampFile } from './pairing/detached.js';
+import { checkStampFile } from './matching/detached.js';
 import { findUncompared, hasPdfHeader } from './pdf/stamps.js';
 import { withOpenFile, type ByteSource } from './source.js';
 import { readStampFile } from './stamp-file.js';
@@ -15,9 +15,9 @@ export async function* tokensIn({
   files,
   evidence,
   zips,
-  pairs,
+  matches,
 }: Folder): AsyncGenerator<TimeStampToken, void> {
-  const beside = [...(pairs?.links.values() ?? [])].flat().map(({ stampFile }) => stampFile);
+  const beside = [...(matches?.links.values() ?? [])].flat().map(({ stampFile }) => stampFile);
   const searched = new Set([...files.filter(isAsked), ...beside]);
   for (const file of [...evidence, ...zips.keys()]) searched.delete(file);
   for (const file of searched) {

@@ -3,7 +3,7 @@
 import { equalBytes } from '#base/bytes.js';
 import { inflate } from '#base/inflate.js';
 import { LimitError, ZIP_LIMITS } from './limits.js';
-import { decodeName, isSkippedName } from './names.js';
+import { decodeName, endingOf, isSkippedName } from './names.js';
 import {
   bytesSource,
   readBetween,
@@ -58,8 +58,7 @@ export async function filesInZip(zip: DocumentFile): Promise<readonly DocumentFi
   )
     throw new LimitError(`${ZIP_LIMITS.totalBytes / 1e9} GB in a ZIP file`);
   return entries.flatMap((entry) => {
-    // Only after decoding, because the second byte of 表 or ソ in Shift_JIS is that of a backslash.
-    const name = `${zip.name}/${nameOf(entry).replaceAll('\\', '/')}`;
+    const name = `${zip.name}/${nameOf(entry)}`;
     const open = (): Promise<ByteSource> =>
       withOpenFile(zip, (source) => unpack(source, entry)).then(bytesSource);
     return name.endsWith('/') && entry.size === 0
@@ -68,16 +67,39 @@ export async function filesInZip(zip: DocumentFile): Promise<readonly DocumentFi
   });
 }
 
-/** APPNOTE §4.6.9: an extra field may give the name in UTF-8. Its checksum shows whether a program has renamed the file since. */
-function nameOf({ name, extra }: Entry): string {
-  const plain = decodeName(name);
+/** Only after decoding, because the second byte of 表 or ソ in Shift_JIS is that of a backslash. */
+const withSlashes = (name: string): string => name.replaceAll('\\', '/');
+
+/**
+ * The names under which programs unpack an entry, the best first. An extra field may give the name in UTF-8
+ * (APPNOTE §4.6.9), and its checksum shows whether a program has renamed the file since. Many programs ignore
+ * that field, and many end a name at a zero byte.
+ */
+function namesOf({ name, extra }: Pick<Entry, 'name' | 'extra'>): readonly string[] {
   const field = extraField(extra, UNICODE_PATH);
-  if (field.length <= 5 || field[0] !== 1 || numberAt(field, 1, 4) !== crc32(name)) return plain;
-  const unicode = new TextDecoder().decode(field.subarray(5));
-  // Many programs ignore the field, so it must not hide a file that they unpack as a document.
-  const hidesFile = isSkippedName(unicode) && !isSkippedName(plain);
-  return hidesFile || unicode.includes('\ufffd') ? plain : unicode;
+  const hasUnicode = field.length > 5 && field[0] === 1 && numberAt(field, 1, 4) === crc32(name);
+  const names = [...(hasUnicode ? [new TextDecoder().decode(field.subarray(5))] : []), decodeName(name)];
+  return names.flatMap((one) => [one.split('\0', 1)[0] ?? '', one]).map(withSlashes);
 }
+
+/** No name may hide a file that some program unpacks as a document. */
+function nameOf(entry: Entry): string {
+  const names = namesOf(entry);
+  const shown = names.filter((name) => !isSkippedName(name));
+  return shown.find((name) => !name.includes('\ufffd')) ?? shown.at(-1) ?? (names[0] as string);
+}
+
+/** The ending decides which stamps date a file, so all programs must see the same one. */
+function hasOneName(entry: Entry, local: Pick<Entry, 'name' | 'extra'>): boolean {
+  const names = [...namesOf(entry), ...namesOf(local)];
+  const endings = new Set(names.map(asciiEndingOf));
+  return (
+    equalBytes(local.name, entry.name) && endings.size === 1 && !names.some((name) => name.includes('\0'))
+  );
+}
+
+/** An unknown code page garbles other endings, and no program is registered for them. */
+const asciiEndingOf = (name: string): string | undefined => /^[\w~-]+$/.exec(endingOf(name) ?? '')?.[0];
 
 async function readDirectory(source: ByteSource): Promise<Uint8Array> {
   const tail = await readBetween(
@@ -145,18 +167,20 @@ function extraField(extra: Uint8Array, id: number): Uint8Array {
   return extra.subarray(0, 0);
 }
 
-async function unpack(
-  source: ByteSource,
-  { name, isEncrypted, method, crc, size, packedSize, offset }: Entry,
-): Promise<Uint8Array> {
+async function unpack(source: ByteSource, entry: Entry): Promise<Uint8Array> {
+  const { isEncrypted, method, crc, size, packedSize, offset } = entry;
   const refusal = (cause: string): ReadError => new ReadError(`${cause}; unpack the ZIP file first`);
   if (isEncrypted) throw refusal('it has a password');
   if (method !== STORED && method !== DEFLATED) throw refusal('it is not compressed with Deflate');
   if (Math.max(size, packedSize) > ZIP_LIMITS.entryBytes)
     throw refusal(`it is larger than ${ZIP_LIMITS.entryBytes / 1e6} MB`);
-  const header = await readBetween(source, offset, offset + LOCAL.length + name.length);
-  if (!isRecord(header, 0, LOCAL) || !equalBytes(header.subarray(LOCAL.length), name)) throw damaged();
-  const start = offset + LOCAL.length + numberAt(header, 26, 2) + numberAt(header, 28, 2);
+  const header = await readBetween(source, offset, offset + LOCAL.length);
+  if (!isRecord(header, 0, LOCAL)) throw damaged();
+  const nameLength = numberAt(header, 26, 2);
+  const start = offset + LOCAL.length + nameLength + numberAt(header, 28, 2);
+  const local = await readBetween(source, offset + LOCAL.length, start);
+  if (!hasOneName(entry, { name: local.subarray(0, nameLength), extra: local.subarray(nameLength) }))
+    throw new ReadError('the ZIP file gives it two different names');
   const packed = await readBetween(source, start, start + packedSize);
   const bytes = method === STORED ? packed : inflate(packed, size);
   // Without the checksum, a damaged download would be reported as an altered document.

@@ -31,7 +31,10 @@ import type { CertificateOptions } from '../documents/validity/certificate-judge
 
 /** A document, with the files that came with it. */
 export interface SentDocument {
-  /** The file name. Its ending tells the format, such as `.pdf` or `.zip`. */
+  /**
+   * The name under which people will open the file, and not one that your service has stored it under. Its
+   * ending tells the format, such as `.pdf` or `.zip`, and decides whether a stamp on a part of the file dates it.
+   */
   readonly name: string;
   readonly bytes: Uint8Array;
   /** A time-stamp token or a detached CAdES signature, unless the stamp is in the document. */

@@ -9,11 +9,11 @@ import { sha256 } from '#base/crypto.js';
 import { decodedText, MAX_TOKEN_BYTES } from '#evidence/token/envelope.js';
 import { isSignedData } from '#evidence/file-kinds.js';
 import { openFolder, type Folder } from '../documents/folder.js';
+import { StampJudge } from '../documents/judging.js';
 import { exceedsHexLimit } from '../documents/limits.js';
 import { isSkippedName, PROOF_EXTENSION, withoutExtension } from '../documents/names.js';
 import { outcomes } from '../documents/outcomes.js';
 import { wordResult } from '../documents/output/result-words.js';
-import { judgeDocument } from '../documents/result.js';
 import type { DocumentResult } from '../documents/rows.js';
 import { bytesSource, type DocumentFile } from '../documents/source.js';
 import type { SentDocument } from './document.js';
@@ -63,5 +63,8 @@ export const endingOfToken = (token: Uint8Array): string =>
 /** For a file of which a check of the folder has nothing to say, such as a ZIP file that holds only system files. */
 export const resultWithoutStamp = async ({ name, bytes }: SentDocument): Promise<DocumentResult> =>
   wordResult(
-    await judgeDocument(name, { findings: [outcomes.noStamp], sha256: hexOf(sha256(bytes)) }, () => null),
+    await new StampJudge(() => null).judgeDocument(name, {
+      findings: [outcomes.noStamp],
+      sha256: hexOf(sha256(bytes)),
+    }),
   );

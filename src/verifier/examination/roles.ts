@@ -7,10 +7,11 @@
  *    responses need no TAA.
  * 4. A file that is named like a genesis, and is not that of a trusted TAA, is set aside.
  *
- * Invariant: no choice of a name or of contents takes a stamped document out of the check. A document whose contents verify as evidence
- * keeps its result, and that evidence counts too.
+ * Invariant: no choice of a name or of contents takes a stamped document out of the check, and no stamp takes evidence out of it. A
+ * document whose contents verify as evidence keeps its result, and that evidence counts too.
  */
 
+import { Tag } from '#base/der.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
@@ -22,7 +23,7 @@ import { isAsked, type Folder } from '../documents/folder.js';
 import { recall } from '../documents/memory.js';
 import { isGenesisName, isPdfName, isTokenName, namesakeFinder } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
-import { pairFolder, type Pairs } from '../documents/pairing/pairs.js';
+import { matchFolder, type Matches } from '../documents/matching/matches.js';
 import { hasPdfHeader } from '../documents/pdf/stamps.js';
 import { readBetween, withOpenFile, type DocumentFile } from '../documents/source.js';
 import type { FileEvidence } from './file-evidence.js';
@@ -58,7 +59,7 @@ export async function sortFiles(
   evidence: FileEvidence,
   { document, onProgress }: SortOptions,
 ): Promise<SortedFiles> {
-  const pairs = await pairFolder(folder, onProgress);
+  const matches = await matchFolder(folder, onProgress);
   const isTrusted = evidence.pools.all.length > 0;
   const summaries: EvidenceSummary[] = [];
   const add = async (file: DocumentFile): Promise<boolean> => {
@@ -69,15 +70,16 @@ export async function sortFiles(
   const unread = isTrusted ? [] : [...folder.evidence];
   for (const file of isTrusted ? folder.evidence : []) await add(file);
 
-  const claimed = claimedDocuments(folder, pairs);
+  const claimed = claimedDocuments(folder, matches);
+  const candidates = await filesThatMayBeEvidence(folder, matches);
   const { found: loose, isIncomplete } = await readValidationFiles(
-    mayBeValidationData(folder, pairs).filter((one) => one !== document),
+    mayBeValidationData(folder, candidates).filter((one) => one !== document),
   );
   // A certificate that merely lies nearby, such as the reader's own for TLS, is not worth a line.
   const renamed = [...loose]
-    .filter(([file, data]) => !pairs.links.has(file) && (isAsked(file) || hasRevocationData(data)))
+    .filter(([file, data]) => !hasStampFile(file, matches) && (isAsked(file) || hasRevocationData(data)))
     .map(([file]) => file);
-  const unknown = filesOfUnknownRole(folder, pairs).filter((one) => one !== document && !loose.has(one));
+  const unknown = candidates.filter((one) => one !== document && !loose.has(one));
   for (const file of unknown) {
     const found = await recogniseEvidenceIn(file);
     if (found === null) continue;
@@ -86,18 +88,18 @@ export async function sortFiles(
       found.kind === 'genesis'
         ? isTrustedGenesis(found.bytes, evidence)
         : evidence.isSigned(found.bytes) && (await add(file));
-    if (isVerified && !claimed.has(file)) renamed.push(file);
+    if (isVerified && !claimed.has(file) && !hasStampFile(file, matches)) renamed.push(file);
   }
   const geneses = isTrusted
     ? await setAsideGeneses(
         unknown.filter((file) => isGenesisName(file.name) && !renamed.includes(file)),
-        pairs,
+        matches,
         evidence,
       )
     : [];
   const skipped = new Set([...folder.skipped, ...renamed, ...geneses]);
   return {
-    folder: { ...folder, pairs, skipped, evidence: [...folder.evidence, ...renamed, ...geneses] },
+    folder: { ...folder, matches, skipped, evidence: [...folder.evidence, ...renamed, ...geneses] },
     renamed,
     unread,
     summaries,
@@ -109,7 +111,7 @@ export async function sortFiles(
 /** Rule 4. @returns the files that are no documents */
 async function setAsideGeneses(
   files: readonly DocumentFile[],
-  { links }: Pairs,
+  { links }: Matches,
   { refused }: FileEvidence,
 ): Promise<readonly DocumentFile[]> {
   const setAside: DocumentFile[] = [];
@@ -128,7 +130,10 @@ async function setAsideGeneses(
 }
 
 /** Rule 1. */
-export function claimedDocuments({ files }: Folder, { links, stampFiles }: Pairs): ReadonlySet<DocumentFile> {
+export function claimedDocuments(
+  { files }: Folder,
+  { links, stampFiles }: Matches,
+): ReadonlySet<DocumentFile> {
   const namesakesOf = namesakeFinder(files);
   const namesakes = files
     .filter((file) => stampFiles.has(file) || isTokenName(file.name))
@@ -141,38 +146,41 @@ export function claimedDocuments({ files }: Folder, { links, stampFiles }: Pairs
   );
 }
 
-/** Most documents are PDFs or match their token, and are not opened again here. */
-function filesOfUnknownRole({ files, evidence, zips }: Folder, pairs: Pairs): readonly DocumentFile[] {
+const hasStampFile = (file: DocumentFile, { links, groups }: Matches): boolean =>
+  links.has(file) || groups.has(file);
+
+/** Includes the stamped files, because anybody can have the reader's CRL stamped. */
+async function filesThatMayBeEvidence(
+  { files, evidence, zips }: Folder,
+  { stampFiles }: Matches,
+): Promise<readonly DocumentFile[]> {
   const named = new Set(evidence);
-  const isMatched = (file: DocumentFile): boolean =>
-    pairs.links.get(file)?.some((link) => link.isMatched) === true;
-  return files.filter(
-    (file) =>
-      isAsked(file) &&
-      !named.has(file) &&
-      !zips.has(file) &&
-      !pairs.stampFiles.has(file) &&
-      !isPdfName(file.name) &&
-      !isMatched(file),
-  );
+  const found: DocumentFile[] = [];
+  for (const file of files.filter(isAsked)) {
+    if (named.has(file) || zips.get(file) === null || stampFiles.has(file)) continue;
+    const readHead = (): Promise<boolean> =>
+      withOpenFile(file, async (source) => beginsLikeEvidence(await readBetween(source, 0, HEAD_BYTES)));
+    if (isGenesisName(file.name) || (await unlessUnreadable(recall(file, 'head', readHead))) === true)
+      found.push(file);
+  }
+  return found;
 }
 
+/** X.509 data in DER begins with a sequence. */
+const beginsLikeEvidence = (head: Uint8Array): boolean => head[0] === Tag.sequence || mayBeEvidence(head);
+
 /** A file that is named like such data counts beside a named document too, as a proof file does. The files of ZIP files come last. */
-function mayBeValidationData(folder: Folder, pairs: Pairs): readonly DocumentFile[] {
+function mayBeValidationData(folder: Folder, candidates: readonly DocumentFile[]): readonly DocumentFile[] {
   const named = folder.files.filter((file) => isValidationName(file.name, !isAsked(file)));
   const isPacked = (file: DocumentFile): number => Number(folder.containers.has(file));
-  return [...new Set([...named, ...filesOfUnknownRole(folder, pairs)])].sort(
-    (a, b) => isPacked(a) - isPacked(b),
-  );
+  return [...new Set([...named, ...candidates])].sort((a, b) => isPacked(a) - isPacked(b));
 }
 
 /** Null unless the whole file is evidence or a genesis. */
 async function recogniseEvidenceIn(file: DocumentFile): Promise<Recognised | null> {
   const found = await unlessUnreadable(
     withOpenFile(file, async (source) => {
-      const beginsLikeEvidence = async (): Promise<boolean> =>
-        mayBeEvidence(await readBetween(source, 0, HEAD_BYTES));
-      const mayBe = source.size <= MAX_PROOF_BYTES && (await recall(file, 'head', beginsLikeEvidence));
+      const mayBe = source.size <= MAX_PROOF_BYTES && mayBeEvidence(await readBetween(source, 0, HEAD_BYTES));
       return mayBe ? recognise(await source.read(0, source.size)) : null;
     }),
   );

@@ -181,7 +181,7 @@ async function* tokensByExamining(
   folder: Folder,
   onProgress: CheckOptions['onProgress'],
 ): AsyncGenerator<TimeStampToken, void> {
-  for await (const { findings } of findStampsInFolder(folder, () => null, {
+  for await (const { findings } of findStampsInFolder(folder, {
     withHashes: true,
     ...(onProgress && { onProgress }),
   }))

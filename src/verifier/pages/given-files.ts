@@ -9,7 +9,7 @@ import { openFolder } from '../documents/folder.js';
 import { recall } from '../documents/memory.js';
 import { baseName, isEvidenceName, isPdfName, kindByName } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
-import { pairFolder } from '../documents/pairing/pairs.js';
+import { matchFolder } from '../documents/matching/matches.js';
 import {
   readPrintedCertificate,
   type PrintedEvidence,
@@ -96,7 +96,7 @@ export async function withClaimedDocuments(files: readonly PageFile[]): Promise<
   // People name the certificate and the roots of a token after that token.
   const sorted = files.filter(({ kind }) => !['certificate', 'roots', 'revocation'].includes(kind));
   const folder = await openFolder(sorted);
-  const claimed = claimedDocuments(folder, await pairFolder(folder));
+  const claimed = claimedDocuments(folder, await matchFolder(folder));
   return files.map((file) => (claimed.has(file) ? { ...file, kind: 'document' } : file));
 }
 

@@ -43,7 +43,7 @@ function declaredIn(sources: readonly SourceFile[]): ReadonlyMap<string, readonl
 
 /** The tables and scripts in test/support count, because tests run them. */
 function wordsOfTests(): ReadonlySet<string> {
-  const files = [...filesBelow('test', '.ts'), ...filesBelow('test/support/raft/scripts', '.txt')];
+  const files = [...filesBelow('test', '.ts'), ...filesBelow('test/support', '.txt')];
   const words = new Set<string>();
   for (const { text } of files.filter(({ path }) => !path.includes('/declared-codes.')))
     for (const word of wordsIn(text)) words.add(word);

@@ -118,6 +118,13 @@ for (const rule of ['src/evidence/moment/rule.ts', 'src/verifier/documents/rule.
     plant(beside(rule), `export { asClauses } from '${path}';`, 'taa(no-sentences)');
 plant('src/evidence/messages/words.ts', "export { asClauses } from './render.js';", null);
 
+for (const [file, path] of [
+  ['matching/judged.ts', '../judging.js'],
+  ['matching/concluded.ts', '../result.js'],
+  ['concluding/judged.ts', '../validity/certificate-judge.js'],
+] as const)
+  plant(`src/verifier/documents/${file}`, `export { step } from '${path}';`, 'taa(steps-of-check)');
+
 const impurities: readonly (readonly [code: string, rule: string])[] = [
   ['export const at = Date.now();', 'eslint(no-restricted-properties)'],
   ['export const x = Math.random();', 'eslint(no-restricted-properties)'],

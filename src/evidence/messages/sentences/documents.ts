@@ -63,6 +63,25 @@ export const documentSentences = {
       `the token ${stampFile} is not for this file, but for ${file}`,
       `${stampFile} の対象は、このファイルではなく ${file} です`,
     ),
+  NAMED_STAMP_IN_PERIOD: ({ stampFile, at }) => {
+    const { en, ja } = dateText(at);
+    return bilingual(
+      `it is listed because ${bidiIsolate(stampFile)}, of ${en}, bears its name and does not match it; the document may have been changed and stamped again`,
+      `名前が対応する ${bidiIsolate(stampFile)}（${ja}）と一致しないため、この期間に表示しています。文書は、変更された後にタイムスタンプを付与し直された可能性があります`,
+    );
+  },
+  PART_UNDER_OTHER_NAME: ({ format }) => {
+    const name = format === 'pdf' ? 'PDF' : 'CAdES';
+    return bilingual(
+      `the stamp covers only a part of this ${name} file, and the program that its name calls for may show other bytes`,
+      `タイムスタンプの対象はこの ${name} ファイルの一部だけです。拡張子に対応するプログラムは、対象外の内容を表示するおそれがあります`,
+    );
+  },
+  RENAME_AND_LOOK: ({ ending }) =>
+    bilingual(
+      `give the file the extension ${ending}, look at what it shows, and check it again`,
+      `拡張子を ${ending} に変更して内容を確認し、もう一度検証してください`,
+    ),
   STAMP_OF_OTHER_SIGNATURE: () =>
     bilingual('the stamp is not for this signature', 'この署名に対するタイムスタンプではありません'),
   SIGNED_AS_TEXT: () =>

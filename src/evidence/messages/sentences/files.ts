@@ -72,8 +72,8 @@ export const fileSentences = {
     ),
   CADES_NAMED_PDF: () =>
     bilingual(
-      'the file is named like a PDF, but is a CAdES signature, and a viewer may show what was not signed; give it the extension .p7m',
-      '拡張子は PDF ですが、CAdES 署名のファイルです。ビューアーが署名されていない内容を表示するおそれがあります。拡張子を .p7m に変更してください',
+      'the file is named like a PDF, but is a CAdES signature, and a viewer may show what was not signed',
+      '拡張子は PDF ですが、CAdES 署名のファイルです。ビューアーが署名されていない内容を表示するおそれがあります',
     ),
   NOT_CADES: () =>
     bilingual(

@@ -6,6 +6,7 @@
  * damaged or misleading table cannot hide a stamp.
  */
 
+import { berElementAt } from '#base/ber.js';
 import { bytesOf, equalBytes, hexOf, latin1Of } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { DerError, Tag } from '#base/der.js';
@@ -14,6 +15,8 @@ import { findHiddenStamps } from './hidden-stamps.js';
 import { latin1 } from './objects.js';
 import { unescapeName } from './parser.js';
 import { SHA_1 } from '#evidence/token/algorithms.js';
+import { unlessMalformed } from '#evidence/token/tst-info.js';
+import type { Gap, Hashed } from '../hashed.js';
 import { checkSignatures } from '../signatures/cades.js';
 import { LimitError, MAX_CONTENTS_DIGITS, requireFewSignatures } from '../limits.js';
 import { outcomeOfError, outcomes } from '../outcomes.js';
@@ -24,6 +27,7 @@ import {
   checkStampToken,
   isFinding,
   withCarried,
+  withHashed,
   type Found,
   type Subject,
 } from '../stamp.js';
@@ -67,7 +71,9 @@ export async function findPdfStamps(source: ByteSource, headerAt: number): Promi
     if (contents === 'unreadable' || (contents === null && end !== undefined))
       add([outcomes.contentsUnreadable], end);
     else if (contents !== null && !isEmpty(contents)) {
-      const found = await checkField(contents, revision?.content ?? outcomes.rangeWrong);
+      const checked = await checkField(contents, revision?.content ?? outcomes.rangeWrong);
+      const hashed = revision && hashedBytesOf(revision, source.size);
+      const found = hashed === null ? checked : checked.map((one) => withHashed(one, hashed));
       // A stamp that was overwritten to look like a signature would turn a later edit into a mere warning.
       const isDisguised = !found.some(isFinding) && (await isDocumentStamp(source, range));
       add(isDisguised ? [outcomeOfError(new DerError('a document time-stamp holds no token'))] : found, end);
@@ -83,6 +89,14 @@ export async function findPdfStamps(source: ByteSource, headerAt: number): Promi
     if (!isEmpty(contents) && !seen.has(keyOf(contents)))
       add(await checkField(contents, outcomes.rangeWrong));
   return [...all.map((one) => withCarried(one, store)), ...(unopened === null ? [] : [unopened])];
+}
+
+function hashedBytesOf({ contents, end, gap }: Revision, fileSize: number): Hashed {
+  // With line ends between them, the digits of the string could be read as the rows of a table.
+  const isUnbroken = gap.end - gap.start === 2 * contents.length + '<>'.length;
+  const padding = unlessMalformed(() => contents.subarray(berElementAt(contents, 0).end));
+  const leavesOutOnlyItself = end === fileSize && isUnbroken && padding !== null && isEmpty(padding);
+  return { kind: 'pdf', end, gap, leavesOutOnlyItself };
 }
 
 const isEmpty = (contents: Uint8Array): boolean => contents.every((byte) => byte === 0);
@@ -165,9 +179,10 @@ interface Revision {
   readonly contents: Uint8Array;
   readonly content: Content;
   readonly end: number;
+  readonly gap: Gap;
 }
 
-interface Gap {
+interface LeftOut {
   readonly gapStart: number;
   readonly gapEnd: number;
   /** Of the range. */
@@ -177,7 +192,7 @@ interface Gap {
 }
 
 /** Null unless the range starts at 0, lies within the file, and covers its own entry. */
-async function gapOf(source: ByteSource, { at, numbers }: ByteRange): Promise<Gap | null> {
+async function gapOf(source: ByteSource, { at, numbers }: ByteRange): Promise<LeftOut | null> {
   const [start, gapStart = 0, gapEnd = 0, rest = 0] = numbers;
   const end = gapEnd + rest;
   const isOrdered =
@@ -208,6 +223,7 @@ async function revisionOf(source: ByteSource, range: ByteRange): Promise<Revisio
     contents: string.value,
     content: new Content([sliceOf(source, 0, gapStart), sliceOf(source, gapEnd, end)]),
     end,
+    gap: { start: gapStart, end: gapEnd },
   };
 }
 

@@ -126,6 +126,14 @@ export const hasStamps = ({ signers }: SignedData): boolean =>
     .map(readSignerInfo)
     .some((signer) => tokensOf(signer).length + valuesOf(signer.unsigned, COUNTERSIGNATURE).length > 0);
 
+/** The tokens of all signers, unverified. @throws DerError */
+export const stampTokensIn = ({ signers }: SignedData): readonly Uint8Array[] =>
+  signers.flatMap((signer) => tokensOf(readSignerInfo(signer)).map(({ token }) => token));
+
+/** The tokens among the attributes that the value of the signature covers. */
+export const signedTokensOf = ({ signed }: SignerInfo): readonly Uint8Array[] =>
+  tokensOf({ signed, unsigned: [] }).map(({ token }) => token);
+
 const tokensOf = ({
   signed,
   unsigned,

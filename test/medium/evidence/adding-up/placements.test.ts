@@ -120,6 +120,7 @@ async function brokenLaws(state: State, place: Place, moves: readonly Move[], se
     ...(bytes === LAST_WEEKS ? [days.earlier] : []),
   ];
   const isStampedAgain = moves.some(({ isOfDocument }) => isOfDocument);
+  const answerOfEdit = moves.some((move) => move.bytes === ORIGINAL) ? 'noStamp' : 'altered';
   const isYes = line?.answer === 'yes';
   const isDatedEarlier = isYes && isIntact && line.time === april(days.earlier);
   // Nothing ties a token in a sibling folder to a document that it does not match. The token's own line, or its original, must show it.
@@ -134,8 +135,8 @@ async function brokenLaws(state: State, place: Place, moves: readonly Move[], se
     'a doubt elsewhere ends only by a good stamp': state !== 'doubted' || isYes || line?.answer === 'inDoubt',
     'an intact document is not Altered': !isIntact || line?.integrity !== 'altered',
     'an edit beside its token is Altered': isIntact || place !== 'beside' || line?.answer === 'altered',
-    'an edit with its token in a subfolder is Altered, unless a stamp matches':
-      state !== 'edited' || place !== 'one folder down' || isStampedAgain || line?.answer === 'altered',
+    'an edit with its token in a subfolder is Altered, unless the token or another stamp matches a file':
+      state !== 'edited' || place !== 'one folder down' || isStampedAgain || line?.answer === answerOfEdit,
     'the document stays in its period': !isTied || isDatedEarlier || lineOf(report) !== undefined,
     'the token stays in its period': isTied || isOwnStampReported,
   };

@@ -97,7 +97,7 @@ const cases: readonly (readonly [string, Files, string])[] = [
   ['a PDF without an extension', { a: pdf }, 'yes'],
   ['a PDF with too many signatures', { 'a.pdf': joined('%PDF-', ...manyRanges) }, 'unreadable'],
   ['an empty PDF before a sound one', { 'a.pdf': joined(), 'b.PDF': pdf }, 'unreadable yes'],
-  ['CAdES under the name of a PDF', { 'a.pdf': attached }, 'unreadable'],
+  ['CAdES under the name of a PDF', { 'a.pdf': attached }, 'cannotTell'],
   ['CAdES as PEM', { 'a.p7m': joined(pem) }, 'yes'],
   ['CAdES with bytes after it', { 'a.p7m': joined(attached, 'more') }, 'yes unstampedBytes'],
   [
@@ -162,7 +162,7 @@ const cases: readonly (readonly [string, Files, string])[] = [
     'yes',
   ],
   ['CAdES that is padded with zeros', { 'a.p7m': joined(attached, '\0\0\0') }, 'yes'],
-  ['CAdES under any name', { 'a.dat': attached }, 'yes'],
+  ['CAdES without an ending', { a: attached }, 'yes'],
   ['a text under the name of CAdES', { 'a.p7m': joined('AAAA') }, 'unreadable'],
   ['a response under any name', { 'a.txt': invoice, 'b.dat': tsr }, 'yes'],
   ['ASiC', { 'a.asice': joined('PK\x03\x04') }, 'unsupported'],

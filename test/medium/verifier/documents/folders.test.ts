@@ -1,4 +1,4 @@
-/** Tests the check of realistic folders: which token is paired with which document, and which files are opened or skipped. */
+/** Tests which files of a folder are opened or skipped, and stamp files that the scenes of ./scenes.test.ts cannot spell. */
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -28,7 +28,7 @@ import {
   withAmountChanged,
   withValidationData,
 } from '../../../support/verifier/documents/pdf-updates.js';
-import { zipOf } from '../../../support/verifier/documents/zip.js';
+import { unicodePathField, zipOf } from '../../../support/verifier/documents/zip.js';
 
 /** Each document with the answers of its rows. */
 const linesOf = async (files: Files): Promise<string> =>
@@ -47,7 +47,6 @@ const overSignature = (cms: Uint8Array): Uint8Array =>
 
 const invoice = sample('invoice.txt');
 const tsr = sample('invoice.txt.tsr');
-const p7s = sample('invoice.txt.p7s');
 const pdf = sample('stamped.pdf');
 const signed = sample('signed.pdf');
 const other = Buffer.from('other');
@@ -59,9 +58,14 @@ const zip = zipOf([
 const refusal = Buffer.from('30053003020102', 'hex');
 const catalog = (entries: string): string => `<< /Type /Catalog ${entries} >>`;
 
+/** Makes the extra field of the first local header a part of its name. */
+function withLongerLocalName(file: Buffer): Buffer {
+  file.writeUInt16LE(file.readUInt16LE(26) + file.readUInt16LE(28), 26);
+  file.writeUInt16LE(0, 28);
+  return file;
+}
+
 const folders: readonly (readonly [string, Files, string])[] = [
-  ['a PDF with its exported token', { 'a.pdf': pdf, 'a.pdf.tst': contentsOf(pdf) }, 'a.pdf yes yes'],
-  ['an exported token of another name', { 'a.pdf': pdf, 'export.tst': contentsOf(pdf) }, 'a.pdf yes yes'],
   [
     'a token over the signature in a PDF',
     { 'a.pdf': signed, 'a.tst': overSignature(contentsOf(signed)) },
@@ -73,72 +77,10 @@ const folders: readonly (readonly [string, Files, string])[] = [
     'a.pdf altered altered',
   ],
   [
-    'a renamed document, and another of its old name',
-    { 'a.csv': other, 'a.tsr': tsr, 'b.txt': invoice },
-    'a.csv noStamp, b.txt yes',
-  ],
-  [
-    'swapped names',
-    { 'a.txt': other, 'a.tsr': tsr, 'b.txt': invoice, 'b.tsr': tokenOver(other) },
-    'a.txt yes, b.txt yes',
-  ],
-  [
-    'an edited document of the full name, and its original',
-    { 'a.txt': edited(invoice), 'a.txt.tsr': tsr, 'a.txt.bak': invoice },
-    'a.txt altered, a.txt.bak yes',
-  ],
-  [
-    'an edited document, and its original in capitals',
-    { 'a.txt': edited(invoice), 'a.txt.tsr': tsr, 'A.TXT': invoice },
-    'A.TXT yes, a.txt altered',
-  ],
-  [
     'an edited document whose original has the name of litter',
     { 'a.txt': edited(invoice), 'a.tsr': tsr, 'Thumbs.db': invoice },
     'Thumbs.db yes, a.txt noStamp',
   ],
-  [
-    'a lost document, and another with a token of its own',
-    { 'a.csv': other, 'a.csv.tsr': tokenOver(other), 'a.tsr': tsr },
-    'a.csv yes, a.tsr contentMissing',
-  ],
-  [
-    'a token over a signature file',
-    { 'a.txt': invoice, 'a.p7s': p7s, 'a.tsr': tokenOver(p7s) },
-    'a.txt yes yes yes',
-  ],
-  [
-    'a token over the signature file of an edited document',
-    { 'a.txt': edited(invoice), 'a.p7s': p7s, 'a.tsr': tokenOver(p7s) },
-    'a.txt altered altered altered',
-  ],
-  [
-    'a token over the value in a signature file',
-    { 'a.txt': invoice, 'a.p7s': p7s, 'a.p7s.tsr': overSignature(p7s) },
-    'a.txt yes yes yes',
-  ],
-  ['a token over a token', { a: invoice, 'a.tsr': tsr, 'a.tsr.tsr': tokenOver(tsr) }, 'a yes yes'],
-  [
-    'a token over the token of an edited document',
-    { a: other, 'a.tsr': tsr, 'a.tsr.tsr': tokenOver(tsr) },
-    'a altered altered',
-  ],
-  [
-    'tokens in a subfolder',
-    { 'a.txt': invoice, 'b.txt': edited(invoice), 'ts/1.tsr': tsr, 'ts/b.txt.tsr': tokenOver(other) },
-    'a.txt yes, b.txt altered',
-  ],
-  [
-    'equal documents with a token each',
-    { a: other, b: other, 'ts/a.tsr': tokenOver(other), 'ts/b.tsr': tokenOver(other) },
-    'a yes, b yes',
-  ],
-  [
-    'tokens with unusual names',
-    { 'a.txt': invoice, 'a.ts': tsr, 'a.der': tsr, 'a_txt.tst': tsr, 'code.ts': other },
-    'a.txt yes yes yes, code.ts noStamp',
-  ],
-  ['an edited document beside a_txt.tst', { 'a.txt': other, 'a_txt.tst': tsr }, 'a.txt altered'],
   [
     'too many tokens for one document',
     {
@@ -146,29 +88,6 @@ const folders: readonly (readonly [string, Files, string])[] = [
       ...Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`${i}.tsr`, tokenOver(invoice, i)])),
     },
     'a unreadable',
-  ],
-  ['a damaged token', { a: invoice, 'a.tsr': tsr.subarray(0, 200) }, 'a unreadable'],
-  ['a refusal in place of a token', { 'a.txt': invoice, 'a.tsr': refusal }, 'a.txt unreadable'],
-  ['a refusal without a document', { 'b.txt': invoice, 'a.tsr': refusal }, 'a.tsr unreadable, b.txt noStamp'],
-  [
-    'identical copies, and another file of their size',
-    { 'x/a': invoice, 'x/a.tsr': tsr, 'x/a - コピー': invoice, 'y/b': invoice, 'y/c': edited(invoice) },
-    'x/a - コピー yes, x/a yes, y/b yes, y/c noStamp',
-  ],
-  [
-    'a copy of an edited document',
-    { a: edited(invoice), 'a.tsr': tsr, b: edited(invoice) },
-    'a altered, b noStamp',
-  ],
-  [
-    'a copy of a signed document',
-    { 'a.txt': invoice, 'a.p7s': p7s, 'a.tsr': tokenOver(p7s), 'b.txt': invoice },
-    'a.txt yes yes yes, b.txt yes yes yes',
-  ],
-  [
-    'a copy of a stamped ZIP file',
-    { 'w.zip': zip, 'x.zip': zip, 'x.tsr': tokenOver(zip) },
-    'w.zip yes, w.zip/a.pdf yes, x.zip yes, x.zip/a.pdf yes',
   ],
   [
     'other containers',
@@ -195,8 +114,6 @@ const folders: readonly (readonly [string, Files, string])[] = [
     'a.pdf altered',
   ],
   ['a ZIP file', { 'x.ZIP': zip }, 'x.ZIP/a.pdf yes, x.ZIP/b.txt noStamp'],
-  ['a stamped ZIP file', { 'x.zip': zip, 'x.tsr': tokenOver(zip) }, 'x.zip yes, x.zip/a.pdf yes'],
-  ['a ZIP file of tokens', { a: invoice, 'x.zip': zipOf([['a.tsr', tsr]], { method: 0 }) }, 'a yes'],
   ['a ZIP file in another', { 'x.zip': zipOf([['y.zip', zip]]) }, 'x.zip/y.zip notOpened'],
   ['an empty ZIP file', { 'x.zip': zipOf([]) }, 'x.zip noStamp'],
   [
@@ -213,7 +130,7 @@ const folders: readonly (readonly [string, Files, string])[] = [
         ['\xe8\xa1\xa8', edited(invoice)],
       ]),
     },
-    'x.zip/表 altered, x.zip/表 yes',
+    'x.zip/表 noStamp, x.zip/表 yes',
   ],
   [
     'one name in two encodings, with a token each',
@@ -228,29 +145,9 @@ const folders: readonly (readonly [string, Files, string])[] = [
     'x.zip/表 yes, x.zip/表 yes',
   ],
   [
-    'a token that is named after a token, but is for another file',
-    { a: invoice, 'a.tsr': tsr, 'a.tsr.tsr': tokenOver(other) },
-    'a yes, a.tsr altered',
-  ],
-  [
-    'a token over a token whose document is lost',
-    { 'a.tsr': tsr, 'a.tsr.tsr': tokenOver(tsr) },
-    'a.tsr yes contentMissing',
-  ],
-  [
     'a token with the name of a signature',
     { 'a.txt': invoice, 'a.txt.p7s': contentsOf(pdf), 'b.pdf': pdf },
-    'a.txt altered, b.pdf yes',
-  ],
-  [
-    'a refusal beside a document that has a token of its full name',
-    { 'a.txt': invoice, 'a.txt.tsr': tsr, 'a.tsr': refusal },
-    'a.tsr unreadable, a.txt yes',
-  ],
-  [
-    'a refusal of the full name beside a good token',
-    { 'a.txt': invoice, 'a.txt.tst': tsr, 'a.txt.tsr': refusal },
-    'a.txt yes unreadable',
+    'a.txt altered, b.pdf yes yes',
   ],
   [
     'a refusal of the same stem as a signature',
@@ -261,21 +158,6 @@ const folders: readonly (readonly [string, Files, string])[] = [
     'a token for a file that is named like a token',
     { 'a.tsr': other, 'a.tsr.tsr': tokenOver(other) },
     'a.tsr yes unreadable',
-  ],
-  [
-    'two lost tokens of one stem',
-    { 'a.tsr': tsr, 'a.tst': tokenOver(other) },
-    'a.tsr contentMissing, a.tst contentMissing',
-  ],
-  [
-    'an unrelated file of the same stem, one folder up',
-    { 'a.txt': other, 'ts/a.tsr': tsr },
-    'a.txt noStamp, ts/a.tsr contentMissing',
-  ],
-  [
-    'a token with the exact name among names in two cases',
-    { 'a.txt': invoice, 'A.txt': other, 'a.txt.tsr': tsr },
-    'A.txt noStamp, a.txt yes',
   ],
   [
     'a folder in a ZIP file',
@@ -294,14 +176,24 @@ const folders: readonly (readonly [string, Files, string])[] = [
     'x.zip/a.pdf unreadable',
   ],
   [
+    'a ZIP file whose local header has a longer name',
+    { 'x.zip': withLongerLocalName(zipOf([['a.pdf', pdf, Buffer.from('.htm')]])) },
+    'x.zip/a.pdf unreadable',
+  ],
+  [
+    'a ZIP file whose Unicode path has another ending',
+    { 'x.zip': zipOf([['a.htm', pdf, unicodePathField('a.htm', 'a.pdf')]]) },
+    'x.zip/a.pdf unreadable',
+  ],
+  [
+    'a ZIP file with a zero byte in a name',
+    { 'x.zip': zipOf([['a.htm\0.pdf', pdf]]) },
+    'x.zip/a.htm unreadable',
+  ],
+  [
     'a ZIP file with bytes after its directory',
     { 'x.zip': Buffer.concat([zip.subarray(0, -22), other, zip.subarray(-22)]) },
     'x.zip unreadable',
-  ],
-  [
-    'an edited ZIP file beside its token',
-    { 'x.zip': zip, 'x.zip.tsr': tokenOver(other.subarray(1)) },
-    'x.zip altered, x.zip/a.pdf yes, x.zip/b.txt noStamp',
   ],
   ['a PDF with the name of litter', { '._a.pdf': edited(pdf) }, '._a.pdf altered'],
 ];

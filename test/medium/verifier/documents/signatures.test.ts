@@ -198,28 +198,23 @@ test('a stamped signature of a text holds with either line end, but not for data
 const signedPdf = (options: SignerOptions = { unsigned: withSignatureStamp }): Uint8Array =>
   signatureOver(newPdf(contract), { isAttached: true, ...options });
 
-test('a CAdES file that has kept the name of its PDF gets the answer of a .p7m file', async (t) => {
-  t.is(await answersOf({ 'a.pdf': signedPdf() }), 'yes');
-  const withRevocationLists: Unsigned = (value) => [
-    ...withSignatureStamp(value),
-    attribute('1.2.3.4', octetString(new Uint8Array(2_000_000))),
-  ];
-  t.is(await answersOf({ 'a.pdf': signedPdf({ unsigned: withRevocationLists }) }), 'yes');
+test('a CAdES file that has kept the name of its PDF still shows an edit', async (t) => {
   t.is(await answersOf({ 'a.pdf': edited(signedPdf()) }), 'altered');
   t.is(await answersOf({ 'a.pdf': signedPdf({}) }), await answersOf({ 'a.p7m': signedPdf({}) }));
 });
 
-test('a CAdES file that is named like a PDF is unreadable if a viewer could show something unsigned', async (t) => {
+test('a CAdES file that is named like a PDF gets no date, because a viewer could show something unsigned', async (t) => {
   const forged = withAmountChanged(newPdf(contract));
   const hiding: Unsigned = (value) => [
     ...withSignatureStamp(value),
     attribute('1.2.3.4', octetString(forged)),
   ];
   const files = {
+    'nothing but the signed PDF': signedPdf(),
     'a PDF in an unsigned attribute': signedPdf({ unsigned: hiding }),
     'a PDF after the signature': concat([signedPdf(), forged]),
     'another kind of document': signatureOver(invoice, { isAttached: true, unsigned: withSignatureStamp }),
   };
   for (const [what, file] of Object.entries(files))
-    t.is(await answersOf({ 'a.pdf': file }), 'unreadable', what);
+    t.regex(await answersOf({ 'a.pdf': file }), /^cannotTell( unstampedBytes)?$/, what);
 });

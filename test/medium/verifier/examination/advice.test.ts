@@ -104,7 +104,7 @@ test('an altered document with its own token and proof is sent back, and its rep
   );
 });
 
-test('an altered file with the name of an earlier one is altered, in whatever order the files come', async (t) => {
+test('an altered file with the name of an earlier one has No stamp, in whatever order the files come', async (t) => {
   const { reader, token, proof } = await story();
   for (const name of ['a.tsr', 'a.txt.tsr']) {
     const original = { 'a.txt': invoice };
@@ -120,7 +120,7 @@ test('an altered file with the name of an earlier one is altered, in whatever or
         Object.values(results)
           .map(({ answer }) => answer)
           .sort(),
-        ['altered', 'yes'],
+        ['noStamp', 'yes'],
         name,
       );
     }

@@ -192,7 +192,6 @@ test('an edited document stays Altered beside its original, and whatever is stam
   const { good } = await story();
   const mine = within('mine/', { 'a.txt': edited, 'a.txt.tsr': good.invoice });
   const additions = [
-    { 'mine/a (1).txt': invoice },
     { 'mine/a.txt.bak': invoice },
     ...Object.values(otherPlaces).map((putThere) => putThere({ 'a.txt.tsr': good.edited })),
   ];

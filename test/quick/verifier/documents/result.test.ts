@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import test from 'ava';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { documentRules, judgeDocument } from '#verifier/documents/result.js';
+import { StampJudge } from '#verifier/documents/judging.js';
+import { documentRules } from '#verifier/documents/result.js';
 import { checkStampToken, type StampFinding } from '#verifier/documents/stamp.js';
 import type { Answer, RowAnswer } from '#verifier/index.js';
 import { namesOf } from '../../../support/evidence/rules.js';
@@ -181,7 +182,7 @@ test('the first rule of the table that applies gives a document its answer and i
     // The order in the file need not be that of the dates.
     const findings = stamps.map((stamp, i) => findingOf(stamp, i === 0 ? firstToken : secondToken));
     if (stamps.every(hasToken)) findings.reverse();
-    const got = await judgeDocument('a.pdf', { findings, sha256: null }, judgeOf(stamps));
+    const got = await new StampJudge(judgeOf(stamps)).judgeDocument('a.pdf', { findings, sha256: null });
     if (got.answer !== answer || got.time !== time) differences.push({ stamps, row, got: got.answer });
   }
   t.deepEqual(differences.slice(0, 5), []);
@@ -192,7 +193,7 @@ test('an unexpected error of the judge is thrown, and does not become an answer'
   const findings = [findingOf({ later: 'unchanged' }, await tokenOf(1))];
   const error = new Error('the evidence cannot be read');
   await t.throwsAsync(
-    judgeDocument('a.pdf', { findings, sha256: null }, () => Promise.reject(error)),
+    new StampJudge(() => Promise.reject(error)).judgeDocument('a.pdf', { findings, sha256: null }),
     { is: error },
   );
 });

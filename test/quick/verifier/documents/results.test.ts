@@ -8,8 +8,8 @@ import { csvOfCheck } from '#verifier/documents/output/csv.js';
 import { countAnswers, noteLines } from '#verifier/documents/output/summary.js';
 import { findStampsOfDocument } from '#verifier/documents/document-stamps.js';
 import { algorithmNotJudged } from '#verifier/documents/outcomes.js';
-import { Digests } from '#verifier/documents/pairing/digests.js';
-import { judgeDocument } from '#verifier/documents/result.js';
+import { Digests } from '#verifier/documents/matching/digests.js';
+import { StampJudge } from '#verifier/documents/judging.js';
 import { checkStampToken } from '#verifier/documents/stamp.js';
 import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import type { Answer } from '#verifier/index.js';
@@ -292,7 +292,8 @@ test('a stamp whose imprint is not judged makes no visible signature good', asyn
   ] as const) {
     const third = await checkStampToken('token', tokenOver(pdf, 3), () => Promise.resolve(fault));
     t.is(
-      (await judgeDocument('a.pdf', { findings: [...findings, third], sha256: null }, judge)).rows[0]?.answer,
+      (await new StampJudge(judge).judgeDocument('a.pdf', { findings: [...findings, third], sha256: null }))
+        .rows[0]?.answer,
       answer,
     );
   }

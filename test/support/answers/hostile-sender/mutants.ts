@@ -53,8 +53,8 @@ export const interfaceMutants: readonly InterfaceMutant[] = [
   },
   {
     bug: 'a damaged token in a ZIP file counts against any document',
-    file: 'src/verifier/documents/pairing/counting.js',
-    find: '!this.#mayDisagree()',
+    file: 'src/verifier/documents/check.js',
+    find: 'isOnlyChoice || document.isUnread === true',
     replace: 'true',
   },
   {

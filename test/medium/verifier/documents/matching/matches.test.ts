@@ -1,6 +1,7 @@
 /** Tests that a check searches the files beside a document for the document's stamp, and that unrelated files there never spoil the result. */
 
 import test from 'ava';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import {
   april,
@@ -160,13 +161,6 @@ for (const [older, renewal] of [
     t.is(edited.documents.find(({ file }) => file === 'a.txt')?.answer, 'altered');
   });
 
-test('the line of an edited document names the copy that matches its token in a subfolder', async (t) => {
-  const { documents } = await recordOf({ 'a.txt': other, 'final/a.txt': invoice, 'tokens/a.txt.tsr': token });
-  const edited = documents.find(({ file }) => file === 'a.txt');
-  t.is(edited?.answer, 'altered');
-  t.true(edited?.reasonCodes.includes('OTHER_FILE_MATCHES'));
-});
-
 const layouts: Readonly<Record<string, (n: number) => readonly [document: string, token: string]>> = {
   'in a subfolder': (n) => [`${n}.txt`, `tokens/${n}.txt.tsr`],
   'under other names': (n) => [`${n}.txt`, `stamp-${n}.tsr`],
@@ -194,3 +188,25 @@ for (const [where, namesOf] of Object.entries(layouts))
     };
     t.true((await countLooksAtNames(120)) < 4.2 * (await countLooksAtNames(30)));
   });
+
+test('the TAAs are asked once about a token, however many documents and folders have it', async (t) => {
+  const asked: string[] = [];
+  const judge: Judge = (one, bytes) => {
+    asked.push(one.genTime);
+    return trustingJudge(one, bytes);
+  };
+  const pdf = sample('stamped.pdf');
+  const copies = { 'x/a': invoice, 'x/a.tsr': token, 'y/a': invoice, 'y/ts/a.tsr': token, 'z/a': invoice };
+  const { documents } = await recordOf({ ...copies, 'x/b.pdf': pdf, 'y/b.pdf': pdf }, {}, judge);
+  t.deepEqual(new Set(documents.map(({ answer }) => answer)), new Set(['yes']));
+  t.is(asked.length, 2);
+});
+
+test('a document outside the period stays unjudged, and so does its copy', async (t) => {
+  const unasked = (): never => {
+    throw new Error('the judge was asked');
+  };
+  const judge: Judge = Object.assign(unasked, { knowsSigner: () => Promise.resolve(true) });
+  const files = { 'x/a': invoice, 'x/a.tsr': token, 'tokens/1.tsr': tokenOver(invoice, 2), 'y/a': invoice };
+  t.deepEqual((await recordOf(files, { from: april(10) }, judge)).documents, []);
+});

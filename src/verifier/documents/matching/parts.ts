@@ -5,10 +5,12 @@ import { createHasher, type HashName } from '#base/crypto.js';
 import { revisionEnds } from '../pdf/revisions.js';
 import { hashNameOf } from '#evidence/token/algorithms.js';
 import { unlessMalformed } from '#evidence/token/tst-info.js';
+import { SIGNED_CONTENT, type Hashed } from '../hashed.js';
 import { MAX_CADES_BYTES, requireFewSignatures } from '../limits.js';
 import { outcomes, unstampedBytes } from '../outcomes.js';
 import { hasPdfHeader, signedRevisions } from '../pdf/stamps.js';
 import type { Outcome } from '../rows.js';
+import { signedTokensOf } from '../signatures/cades.js';
 import { signatureFault } from '../signatures/signature.js';
 import { readSignedData, readSignerInfo, type SignedData } from '../signatures/signed-data.js';
 import { CHUNK_BYTES, Content, readBetween, type ByteSource } from '../source.js';
@@ -16,14 +18,15 @@ import { readStampFile } from '../stamp-file.js';
 import type { Imprint, Subject } from '../stamp.js';
 
 export interface Part {
-  /** An earlier revision of a PDF, the byte range of one of its signatures, or the value of a signature. */
-  readonly kind: 'whole' | 'revision' | 'range' | 'signature';
+  readonly hashed: Hashed;
   /** The length of the PDF's revision that it covers, if bytes follow. */
   readonly revisionEnd?: number | undefined;
   /** Why the value of the signature does not stand for the document. */
   readonly fault?: Outcome | null;
-  /** The place of that signature among the signers. */
+  /** The place of that signature among the signers. Absent unless the part is the value of a signature. */
   readonly signer?: number;
+  /** The content time-stamps that this signature has signed. */
+  readonly coveredTokens?: readonly Uint8Array[];
 }
 
 type HashedParts = AsyncGenerator<readonly [digest: string, part: Part], void>;
@@ -34,15 +37,19 @@ export async function* partsOf(name: string, source: ByteSource, hash: HashName)
   if (file?.is === 'cades') {
     const { data, trailingBytes } = file;
     const subject = data.content === null ? outcomes.contentMissing : new Content([data.content]);
-    yield* signatureValues(data, trailingBytes > 0 ? unstampedBytes(trailingBytes) : subject, hash);
+    const signed = trailingBytes > 0 ? unstampedBytes(trailingBytes) : subject;
+    yield* signatureValues(data, signed, hash, { hashed: SIGNED_CONTENT });
   }
   if (file !== null || !(await hasPdfHeader(source))) return;
   yield* earlierRevisions(source, hash);
-  for await (const { contents, content, end } of signedRevisions(source)) {
-    const revisionEnd = end < source.size ? end : undefined;
-    yield [hexOf(await content.digest(hash)), { kind: 'range', revisionEnd }];
+  for await (const { contents, content, end, gap } of signedRevisions(source)) {
+    const range: Part = {
+      hashed: { kind: 'pdf', end, gap },
+      revisionEnd: end < source.size ? end : undefined,
+    };
+    yield [hexOf(await content.digest(hash)), range];
     const data = unlessMalformed(() => readSignedData(contents));
-    if (data && (data.content?.length ?? 0) === 0) yield* signatureValues(data, content, hash, revisionEnd);
+    if (data && (data.content?.length ?? 0) === 0) yield* signatureValues(data, content, hash, range);
   }
 }
 
@@ -56,7 +63,7 @@ async function* earlierRevisions(source: ByteSource, hash: HashName): HashedPart
       hasher.update(chunk);
       at += chunk.length;
     }
-    yield [hexOf(hasher.copy().digest()), { kind: 'revision', revisionEnd }];
+    yield [hexOf(hasher.copy().digest()), { hashed: { kind: 'pdf', end: revisionEnd }, revisionEnd }];
   }
 }
 
@@ -64,14 +71,16 @@ async function* signatureValues(
   data: SignedData,
   subject: Subject,
   hash: HashName,
-  revisionEnd?: number,
+  signed: Part,
 ): HashedParts {
   requireFewSignatures(data.signers.length);
   for (const [signer, info] of data.signers.map(readSignerInfo).entries()) {
     const fault = await signatureFault(data, info, subject);
+    // Copies, because a view would keep the whole file in memory.
+    const coveredTokens = signedTokensOf(info).map((token) => new Uint8Array(token));
     yield [
       hexOf(await new Content([info.signature]).digest(hash)),
-      { kind: 'signature', revisionEnd, fault, signer },
+      { ...signed, fault, signer, coveredTokens },
     ];
   }
 }

@@ -1,41 +1,47 @@
-/** Compares a token file or a detached signature with the document that it was paired with. */
+/** Compares a token file or a detached signature with the document to which it is linked. */
 
 import type { TaiNs } from '#base/time/types.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import { checkSignatures } from '../signatures/cades.js';
 import type { Digests } from './digests.js';
+import { SIGNED_CONTENT, WHOLE_FILE, type Hashed } from '../hashed.js';
 import { recallWith } from '../memory.js';
-import { gravest, outcomeOfError, outcomes, unstampedBytes } from '../outcomes.js';
+import { gravest, outcomeOfError, outcomes, unlessUnreadable, unstampedBytes } from '../outcomes.js';
 import { canonicalText, matchingLineEnd } from './parts.js';
 import type { Outcome } from '../rows.js';
 import { signatureFault } from '../signatures/signature.js';
 import { readSignerInfo, type SignedData } from '../signatures/signed-data.js';
-import { Content, sliceOf, withSource, type ByteSource, type DocumentFile } from '../source.js';
+import { Content, sliceOf, withOpenFile, withSource, type ByteSource, type DocumentFile } from '../source.js';
 import { imprintOf, readStampFile, type StampFile } from '../stamp-file.js';
 import {
   compareDigest,
   checkStampToken,
   isFinding,
   weakHash,
+  withHashed,
   type Found,
+  type FoundStamp,
   type Imprint,
+  type StampFinding,
   type Subject,
 } from '../stamp.js';
 
 export interface Link {
   readonly stampFile: DocumentFile;
+  /** The file that got the stamp file. An identical file may borrow the link. */
+  readonly document: DocumentFile;
   /** The detached signature or the older token that it covers, and that in turn covers the document. */
   readonly via?: DocumentFile;
-  /** Absent if only the names speak for the pair. */
-  readonly isMatched?: true;
-  /** It is named after the document. Absent if it was found by its hash alone. */
-  readonly isNamed?: true;
-  /** It bears the document's full name, and no numbered namesake explains that name. So a mismatch is a sign of an edit. */
-  readonly claimsDocument?: boolean;
-  /** It matches another file that was given under the same name. */
-  readonly isOfTwin?: true;
-  /** The time that a matching token states. Nothing has verified it. */
-  readonly claimedTime?: TaiNs;
+  /** Null if only the names speak for the pair. */
+  readonly hashed: Hashed | null;
+  /** The ZIP file that holds the stamp file. */
+  readonly container: DocumentFile | undefined;
+  /** It lies beside the document. A stamp file from another folder or ZIP file may come from somebody else. */
+  readonly isOwn: boolean;
+  /** It lies beside the document and bears its full name, so a mismatch is a sign of an edit. */
+  readonly bearsFullName: boolean;
+  /** The times that its tokens state. Nothing has verified them. */
+  readonly times: readonly TaiNs[];
   readonly remarks?: readonly Reason[] | undefined;
 }
 
@@ -45,10 +51,11 @@ export interface OpenDocument {
   readonly digests: Digests;
 }
 
-interface Comparison {
+interface Comparison
+  extends Pick<StampFinding, 'hashed' | 'revisionEnd' | 'remarks'>, Pick<FoundStamp, 'coveredTokens'> {
   readonly fault: Outcome | null;
-  readonly revisionEnd?: number | undefined;
-  readonly remarks?: readonly Reason[] | undefined;
+  /** The token has hashed the whole stamp file through which it covers the document. */
+  readonly coversVia?: boolean;
 }
 
 const read = async (file: DocumentFile): Promise<StampFile> =>
@@ -84,11 +91,12 @@ export async function checkStampFile(
   if (file.is === 'token')
     return [await checkStampToken('token', file.bytes, (imprint) => compareDigest(imprint, subject))];
   const { data, trailingBytes } = file;
-  const findings = await checkSignatures(
+  const found = await checkSignatures(
     data,
     data.content === null ? subject : new Content([data.content]),
     fault,
   );
+  const findings = data.content === null ? found : found.map((one) => withHashed(one, SIGNED_CONTENT));
   return !findings.some(isFinding) || trailingBytes === 0
     ? findings
     : [...findings, unstampedBytes(trailingBytes)];
@@ -97,13 +105,9 @@ export async function checkStampFile(
 async function checkPair(file: StampFile, { via }: Link, document: OpenDocument): Promise<readonly Found[]> {
   if (file.is === 'unreadable') return [file.outcome];
   if (file.is === 'cades') {
-    const { content, fault, revisionEnd, remarks } =
+    const { content, fault, ...place } =
       (await signedContent(file.data, document)) ?? wholeDocument(document);
-    return (await checkStampFile(file, content, fault)).map((finding) => ({
-      ...finding,
-      revisionEnd,
-      remarks,
-    }));
+    return (await checkStampFile(file, content, fault)).map((finding) => ({ ...finding, ...place }));
   }
   let comparison: Comparison = { fault: null };
   const finding = await checkStampToken('token', file.bytes, async (imprint) => {
@@ -117,7 +121,7 @@ async function checkPair(file: StampFile, { via }: Link, document: OpenDocument)
 
 async function compareToken(imprint: Imprint, document: OpenDocument): Promise<Comparison> {
   const part = await document.digests.match(imprint, document.file);
-  if (part !== undefined) return { fault: part.fault ?? weakHash(imprint), revisionEnd: part.revisionEnd };
+  if (part !== undefined) return { ...part, fault: part.fault ?? weakHash(imprint) };
   const fault = await compareDigest(imprint, wholeDocument(document).content);
   const lineEnd = await matchingLineEnd(imprint, document.source);
   return lineEnd === null ? { fault } : { fault, remarks: [{ code: 'LINE_ENDS_DIFFER', lineEnd }] };
@@ -127,6 +131,7 @@ async function compareVia(imprint: Imprint, via: DocumentFile, document: OpenDoc
   const part = await document.digests.match(imprint, via);
   const file = await read(via);
   if (part === undefined) return { fault: outcomes.documentChanged };
+  const coversVia = part.hashed.kind === 'whole';
   if (file.is === 'cades') {
     const { content, fault, ...rest } = (await signedContent(file.data, document)) ?? wholeDocument(document);
     const ofSignature = await signatureFault(
@@ -135,26 +140,46 @@ async function compareVia(imprint: Imprint, via: DocumentFile, document: OpenDoc
       content,
     );
     // A token over the whole file covers the signer's certificate too, so the key cannot be replaced.
-    const isExcused = part.kind === 'whole' && ofSignature === outcomes.keyReplaceable;
-    return { ...rest, fault: gravest(isExcused ? null : ofSignature, fault, weakHash(imprint)) };
+    const isExcused = coversVia && ofSignature === outcomes.keyReplaceable;
+    const gravestFault = gravest(isExcused ? null : ofSignature, fault, weakHash(imprint));
+    return { ...rest, fault: gravestFault, coversVia, coveredTokens: part.coveredTokens ?? [] };
   }
   const inner = imprintOf(file);
   const comparison =
     inner === null ? { fault: outcomes.documentChanged } : await compareToken(inner, document);
-  return { ...comparison, fault: comparison.fault ?? weakHash(imprint) };
+  return { ...comparison, fault: comparison.fault ?? weakHash(imprint), coversVia };
 }
 
 interface SignedContent extends Comparison {
   readonly content: Content;
+  readonly hashed: Hashed;
 }
 
 const wholeDocument = ({ file, source, digests }: OpenDocument): SignedContent => ({
   content: digests.contentOf(file, source),
+  hashed: WHOLE_FILE,
   fault: null,
 });
 
+/** The bytes of the file that a detached signature signs; null if there are none. Never throws. */
+export async function findSignedBytes(
+  signature: DocumentFile,
+  file: DocumentFile,
+  digests: Digests,
+): Promise<Hashed | null> {
+  const find = async (): Promise<Hashed | undefined> => {
+    const stampFile = await read(signature);
+    if (stampFile.is !== 'cades') return undefined;
+    const signed = await withOpenFile(file, (source) =>
+      signedContent(stampFile.data, { file, source, digests }),
+    );
+    return signed?.hashed;
+  };
+  return (await unlessUnreadable(recallWith(file, 'signed by', [signature], find))) ?? null;
+}
+
 /** The form of the document that a detached signature signs; null if there is none. @throws DerError, LimitError, ReadError */
-export async function signedContent(data: SignedData, document: OpenDocument): Promise<SignedContent | null> {
+async function signedContent(data: SignedData, document: OpenDocument): Promise<SignedContent | null> {
   const { file, source, digests } = document;
   const imprint = imprintOf({ is: 'cades', data, trailingBytes: 0 });
   const isSigned = async ({ content }: Pick<SignedContent, 'content'>): Promise<boolean> =>
@@ -164,13 +189,19 @@ export async function signedContent(data: SignedData, document: OpenDocument): P
         : signatureFault(data, readSignerInfo(data.signers[0]), content))
     )?.answer !== 'altered';
   if (await isSigned(wholeDocument(document))) return wholeDocument(document);
-  const { kind, revisionEnd = 0 } = (imprint && (await digests.match(imprint, file))) ?? {};
-  if (kind === 'revision')
-    return { content: new Content([sliceOf(source, 0, revisionEnd)]), fault: null, revisionEnd };
+  const hashed = imprint && (await digests.match(imprint, file))?.hashed;
+  if (hashed?.kind === 'pdf' && hashed.gap === undefined)
+    return {
+      content: new Content([sliceOf(source, 0, hashed.end)]),
+      hashed,
+      fault: null,
+      revisionEnd: hashed.end,
+    };
   const text = await canonicalText(source);
   if (text === null || !(await isSigned(text))) return null;
   return {
     content: text.content,
+    hashed: WHOLE_FILE,
     ...(text.isText
       ? { fault: null, remarks: [{ code: 'SIGNED_AS_TEXT' }] }
       : { fault: outcomes.signedAsText }),

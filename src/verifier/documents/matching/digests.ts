@@ -5,17 +5,12 @@ import type { HashName } from '#base/crypto.js';
 import { isAsked } from '../folder.js';
 import { MAX_NEIGHBOUR_BYTES } from '../limits.js';
 import { recall } from '../memory.js';
-import { addTo, isCadesName, isPdfName } from '../names.js';
+import { WHOLE_FILE } from '../hashed.js';
+import { addTo, cached, isCadesName, isPdfName } from '../names.js';
 import { unlessUnreadable } from '../outcomes.js';
 import { partsOf, type Part } from './parts.js';
 import { Content, withOpenFile, withSource, type ByteSource, type DocumentFile } from '../source.js';
 import { hashOfImprint, type Imprint } from '../stamp.js';
-
-function cached<Key, Value>(cache: Map<Key, Value>, key: Key, compute: () => Value): Value {
-  const value = cache.get(key) ?? compute();
-  cache.set(key, value);
-  return value;
-}
 
 export type FileSearch = (imprint: Imprint) => Promise<readonly DocumentFile[]>;
 
@@ -35,18 +30,11 @@ export class Digests {
     return new Content([source], digests);
   }
 
-  /** A digest of the whole file, if one has been computed. */
-  knownOf(
-    file: DocumentFile,
-  ): { readonly size: number; readonly hash: HashName; readonly digest: Uint8Array } | undefined {
-    const whole = this.#whole.get(file);
-    const [first] = whole?.digests ?? [];
-    return whole && first && { size: whole.size, hash: first[0], digest: first[1] };
-  }
-
-  /** Frees the memory for a file whose check is over. */
-  forget(file: DocumentFile): void {
-    this.#whole.delete(file);
+  /** Undefined if the file cannot be opened. */
+  async sizeOf(file: DocumentFile): Promise<number | undefined> {
+    return (
+      this.#whole.get(file)?.size ?? unlessUnreadable(withOpenFile(file, ({ size }) => Promise.resolve(size)))
+    );
   }
 
   /** Undefined if the file cannot be read. */
@@ -82,7 +70,7 @@ export class Digests {
     const whole = hash && (await this.digestOf(file, hash));
     if (hash === undefined || whole === undefined) return undefined;
     return equalBytes(whole, digest)
-      ? { kind: 'whole' }
+      ? { hashed: WHOLE_FILE }
       : (await this.#partsOf(file, hash)).get(hexOf(digest));
   }
 
@@ -106,9 +94,7 @@ export class Digests {
     let budget = MAX_NEIGHBOUR_BYTES;
     for (const file of files) {
       if (scope === 'parts' && !isPdfName(file.name) && !isCadesName(file.name)) continue;
-      const cost = isAsked(file)
-        ? 0
-        : await unlessUnreadable(withOpenFile(file, ({ size }) => Promise.resolve(size)));
+      const cost = isAsked(file) ? 0 : await this.sizeOf(file);
       if (cost === undefined || cost > budget) continue;
       budget -= cost;
       if (scope === 'parts')

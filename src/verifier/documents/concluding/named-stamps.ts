@@ -1,0 +1,92 @@
+/**
+ * Finds a stamp file of a period that bears a document's name, in any folder, and does not match it. Whoever
+ * edits a document and stamps it again chooses its new date, so the old stamp keeps the document in its period.
+ *
+ * Names repeat in honest folders too. So such a stamp file is ignored if a stamp file of the same name matches
+ * the document, and lies nearer to one of the two than they lie to each other. For example,
+ * `tokens/01/a.txt.tsr` shields `docs/01/a.txt` from `tokens/02/a.txt.tsr`, and `sender/a.txt.tsr` does not.
+ */
+
+import type { TaiNs } from '#base/time/types.js';
+import type { Matches } from '../matching/matches.js';
+import type { StampGroup } from '../matching/search.js';
+import { baseName, cached, foldersAround, stemsOf, unnumberedPath, withoutExtension } from '../names.js';
+import type { DocumentFile } from '../source.js';
+
+export interface NamedStamp {
+  readonly stampFile: string;
+  readonly at: TaiNs;
+}
+
+/** What the matching stamp files of one name occupy. */
+interface Places {
+  /** Their paths, and all folders around them. */
+  readonly paths: Set<string>;
+  /** The same, but a packed stamp file reaches no further than its ZIP file, which anybody may have sent. */
+  readonly reach: Set<string>;
+}
+
+const stemOf = ({ name }: DocumentFile): string => unnumberedPath(withoutExtension(baseName(name)));
+
+export class NamedStamps {
+  /** By stem, then by each folder around the stamp file, and then by the entry of that folder that holds it. */
+  readonly #stamps = new Map<string, Map<string, Map<string, NamedStamp>>>();
+  readonly #places = new Map<StampGroup, Map<string, Places>>();
+  readonly #groups: Matches['groups'];
+
+  constructor({ stampFiles, explained, groups }: Matches, isWithin: (time: TaiNs) => boolean) {
+    this.#groups = groups;
+    for (const { file, times } of stampFiles.values()) {
+      const at = times.find(isWithin);
+      if (at === undefined || explained.has(file)) continue;
+      const byFolder = cached(this.#stamps, stemOf(file), () => new Map<string, Map<string, NamedStamp>>());
+      let entry = file.name;
+      for (const folder of foldersAround(file.name)) {
+        cached(byFolder, folder, () => new Map<string, NamedStamp>()).set(entry, {
+          stampFile: file.name,
+          at,
+        });
+        entry = folder;
+      }
+    }
+  }
+
+  findFor(document: DocumentFile): NamedStamp | undefined {
+    for (const stem of stemsOf(unnumberedPath(baseName(document.name)))) {
+      const found = this.#findByStem(document, stem);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  #findByStem(document: DocumentFile, stem: string): NamedStamp | undefined {
+    const byFolder = this.#stamps.get(stem);
+    if (byFolder === undefined) return undefined;
+    const matching = (this.#groups.get(document) ?? []).flatMap(
+      (group) => this.#placesOf(group).get(stem) ?? [],
+    );
+    for (const folder of foldersAround(document.name)) {
+      for (const [entry, stamp] of byFolder.get(folder) ?? [])
+        if (!matching.some(({ paths }) => paths.has(entry))) return stamp;
+      if (matching.some(({ reach }) => reach.has(folder))) break;
+    }
+    return undefined;
+  }
+
+  #placesOf(group: StampGroup): ReadonlyMap<string, Places> {
+    return cached(this.#places, group, () => {
+      const byStem = new Map<string, Places>();
+      for (const { stampFile, container } of group) {
+        const { paths, reach } = cached(byStem, stemOf(stampFile), () => ({
+          paths: new Set<string>(),
+          reach: new Set<string>(),
+        }));
+        for (const path of [stampFile.name, ...foldersAround(stampFile.name)]) {
+          paths.add(path);
+          if (path.startsWith(container?.name ?? '')) reach.add(path);
+        }
+      }
+      return byStem;
+    });
+  }
+}
