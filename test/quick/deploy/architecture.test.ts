@@ -42,7 +42,7 @@ test('each entry imports only from the rows below its own', (t) => {
 });
 
 test('the table of features names folders that exist', (t) => {
-  const cells = section('Features')
+  const cells = (read('docs/internals/design.md').split('## Features')[1] ?? '')
     .split('\n')
     .slice(6)
     .map((row) => row.split('|')[2])
@@ -55,13 +55,14 @@ test('the table of features names folders that exist', (t) => {
   );
 });
 
-test('each step of an audit links the file that declares the class or function of that step', (t) => {
-  const path = section('The path of one audit');
-  const steps = [...path.matchAll(/\[`(\w+)`]\(\.\.\/\.\.\/(src\/[^)]+)\)/g)];
-  t.is(steps.length, path.match(/^\d+\. /gm)?.length ?? -1);
-  for (const [, name = '', file = ''] of steps)
-    t.regex(read(file), new RegExp(`^export (class|function) ${name}\\b`, 'm'), file);
-});
+for (const subject of ['audit', 'token'])
+  test(`each step of one ${subject} links the file that declares the class or function of that step`, (t) => {
+    const path = section(`The path of one ${subject}`);
+    const steps = [...path.matchAll(/\[`(\w+)`]\(\.\.\/\.\.\/(src\/[^)]+)\)/g)];
+    t.is(steps.length, path.match(/^\d+\. /gm)?.length ?? -1);
+    for (const [, name = '', file = ''] of steps)
+      t.regex(read(file), new RegExp(`^export (class|const|(async )?function) ${name}\\b`, 'm'), file);
+  });
 
 test('the README of each entry fits one screen, and names three to five files to read first', (t) => {
   for (const entry of withOneScreen) {
@@ -79,7 +80,7 @@ test('the READMEs of the entries and the page on design name files and folders t
     const paths = [...read(page).matchAll(/`((?:src|test)\/[\w./-]+|[\w/-]+\.ts)`/g)].map(
       ([, path = '']) => path,
     );
-    const folders = ['.', posix.dirname(page), posix.join(posix.dirname(page), 'core')];
+    const folders = ['.', 'src', posix.dirname(page), posix.join(posix.dirname(page), 'core')];
     t.deepEqual(
       paths.filter((path) => !folders.some((folder) => existsSync(join(folder, path)))),
       [],
