@@ -90,22 +90,23 @@ def failure_between(evidence: Evidence, first: Audit | None, end: Audit | None) 
 
 def gate_opening(evidence: Evidence, moment: Moment) -> int | None:
     """When the first certificate within the moment gave a lease, if the evidence proves that nothing permitted the time before it."""
-    within = [audit for audit in evidence.audits if moment.earliest < audit.issued <= moment.latest]
+    within = sorted((audit for audit in evidence.audits if moment.earliest < audit.issued <= moment.latest), key=lambda audit: audit.number or 0)
     opening = next((audit for audit in within if audit.issued <= audit.lease_end), None)
     in_force = audits_around(evidence.audits, moment).in_force
     if opening is None or opening.recoveries != (in_force.recoveries if in_force else 0):
         return None
-    was_closed = any(is_unbroken(span(evidence, audit, opening)) and _was_closed_until(audit, in_force, evidence, moment)
-                     for audit in within if audit.sequence <= opening.sequence)
-    return opening.issued if was_closed else None
+    by_number, number = {audit.number: audit for audit in within}, opening.number
+    while number is not None and number in by_number:
+        if _was_closed_until(by_number[number], in_force, evidence, moment):
+            return opening.issued
+        number -= 1
+    return None
 
 
 def _was_closed_until(audit: Audit, in_force: Audit | None, evidence: Evidence, moment: Moment) -> bool:
-    if audit.number is None:
-        return False
     if any(lapse["since"] < moment.earliest and lapse["certificates"] == audit.number - 1 for lapse in evidence.lapses):
         return True
-    failure = in_force and is_unbroken(span(evidence, in_force, audit)) and failure_between(evidence, in_force, audit)
+    failure = in_force and in_force.number == audit.number - 1 and failure_between(evidence, in_force, audit)
     has_failed = failure and failure.record and failure.record["time"] <= moment.earliest
     return bool(has_failed) and in_force.record.get("restrictions") == audit.record.get("restrictions")
 

@@ -9,24 +9,31 @@
  *
  * Invariant: the evidence must prove that nothing permitted issuing in the earlier part of the moment. Leaving out a record therefore never
  * shortens a moment.
+ *
+ * Certificates that have waited, as for the leader's clock, are recorded in any order. So the numbers of the
+ * certificates count here, and never those of their audits.
  */
 
 import { taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
-import { auditsAround, failureBetween, isUnbroken, passesBetween } from './audits.js';
+import { auditsAround, failureBetween } from './audits.js';
 import type { Evidence, PassedAudit } from './evidence.js';
 
 /** When the first certificate within the moment that gave a lease was recorded; null unless the device had no permission until then. */
 export function gateOpeningDuring(evidence: Evidence, moment: TaiInterval): TaiNs | null {
-  const within = evidence.passes.filter(({ issued }) => moment.earliest < issued && issued <= moment.latest);
+  const within = evidence.passes
+    .filter(({ issued }) => moment.earliest < issued && issued <= moment.latest)
+    .sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
   // After a lost quorum, a certificate may be recorded when its lease has already ended. Such a certificate opens nothing.
   const opening = within.find(({ issued, leaseEnd }) => issued <= leaseEnd);
   if (opening === undefined) return null;
   const { inForce } = auditsAround(evidence.passes, moment);
   // A recovery may have lost the record of a lease that the gate still held.
   if (opening.recoveries !== (inForce?.recoveries ?? 0)) return null;
+  // The opening certificate, and the earlier ones from which on none is left out.
   const wasClosed = within
     .slice(0, within.indexOf(opening) + 1)
-    .filter((audit) => isUnbroken(passesBetween(evidence, audit, opening)))
+    .reverse()
+    .filter(({ number }, stepsBack) => number === (opening.number ?? 0) - stepsBack)
     .some((audit) => wasClosedUntil(audit, inForce, evidence, moment));
   return wasClosed ? taiNs(opening.issued) : null;
 }
@@ -43,7 +50,7 @@ function wasClosedUntil(
   const hadNoLease = evidence.lapses.some(
     ({ since, certificates }) => since < moment.earliest && certificates === previous,
   );
-  return hadNoLease || (inForce !== null && followsOnlyFailures(inForce, audit, evidence, moment));
+  return hadNoLease || (inForce?.number === previous && followsOnlyFailures(inForce, audit, evidence, moment));
 }
 
 /** A device that had not heard of a stop may have issued within its lease, so no restriction may lie between the two audits. */
@@ -53,7 +60,6 @@ function followsOnlyFailures(
   evidence: Evidence,
   moment: TaiInterval,
 ): boolean {
-  if (!isUnbroken(passesBetween(evidence, inForce, audit))) return false;
   const failedAt = failureBetween(evidence, inForce, audit)?.time ?? null;
   return (
     failedAt !== null &&

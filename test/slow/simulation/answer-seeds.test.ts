@@ -69,6 +69,7 @@ for (const [title, seed] of [
   ['a stop counts from when a node finds that it cannot commit the stop', 940_000_089],
   ['a stop does not count while a node that was just cut off tries to commit the stop', 940_000_515],
   ['a certificate that is recorded after its lease does not hide when the gate opened', 940_000_635],
+  ['certificates that are recorded out of order do not hide when the gate opened', 933_000_143],
 ] as const)
   test.serial(`${title} (seed ${seed})`, async (t) => {
     t.timeout(600_000);

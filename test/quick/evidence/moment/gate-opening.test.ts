@@ -54,3 +54,17 @@ test('a failure before the moment shows a closed gate only if no certificate or 
   t.is(openingAfter(50n, { standing: { restrictions: 2 } }), null, 'a stop lies in between');
   t.is(openingAfter(50n, { issued: 201n }), null, 'the gate opened after the moment');
 });
+
+test('the gate opens at the certificate that is recorded first, although it is that of a later audit', (t) => {
+  const first = { ...certificate(1, { issued: 150n, leaseEnd: 310n }), sequence: 2 };
+  const second = { ...certificate(2, { issued: 160n, leaseEnd: 300n }), sequence: 1 };
+  t.is(openingOf([second, first], 0), taiNs(150n));
+  t.is(openingOf([first], 0), taiNs(150n));
+  t.is(openingOf([second], 0), null);
+});
+
+test('consecutive audits do not show that no certificate between theirs is left out', (t) => {
+  const late = certificate(1, { issued: 120n, leaseEnd: 90n });
+  const third = { ...certificate(3, { issued: 150n, leaseEnd: 300n }), sequence: 2 };
+  t.is(openingOf([late, third], 0), null);
+});
