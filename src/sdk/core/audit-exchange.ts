@@ -32,7 +32,7 @@ const OUTCOME_RETRY: DurNs = durNs(100n * NS_PER_MS);
 /** The client's components that an audit uses. */
 export interface AuditComponents {
   readonly ports: ClientPorts;
-  readonly course: AuditSchedule;
+  readonly schedule: AuditSchedule;
   readonly interlock: Interlock;
   readonly stops: StopOrderHandler;
   readonly endpoints: Endpoints;
@@ -77,7 +77,7 @@ export class AuditExchange {
   constructor(statementContext: StatementContext, components: AuditComponents) {
     this.#statementContext = statementContext;
     this.#components = components;
-    this.#schedule = components.course;
+    this.#schedule = components.schedule;
   }
 
   /**

@@ -132,7 +132,7 @@ export class ClientSession {
     const evidence = new PassEvidence(ports, interlock, effects);
     this.#evidence = evidence;
     this.#slowPath = new SlowPath({ schedule, stops, endpoints, link, effects });
-    const components = { ports, course: schedule, interlock, stops, endpoints, link, evidence, effects };
+    const components = { ports, schedule, interlock, stops, endpoints, link, evidence, effects };
     const isClockSettled = (now: MonoNs): boolean =>
       !clock.isWithheld && (settings.hasOwnClock || clock.isSettled(now));
     this.#slew = new AssumedSlew(clock.ratePpb, settings.canBeSlewed);

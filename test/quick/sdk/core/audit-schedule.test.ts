@@ -10,23 +10,23 @@ const statement = new Uint8Array(1);
 const policy = { ...usual, lease: durNs(60n * S) };
 
 test('after an outcome has timed out, the client waits longer at the next node', (t) => {
-  const course = new AuditSchedule(null, at(0));
-  const first = course.begin(0, policy, at(0));
-  course.signed(statement, at(0));
-  course.finished(first, 'passed', policy, at(1));
+  const schedule = new AuditSchedule(null, at(0));
+  const first = schedule.begin(0, policy, at(0));
+  schedule.signed(statement, at(0));
+  schedule.finished(first, 'passed', policy, at(1));
 
-  course.begin(0, policy, at(10));
-  course.signed(statement, at(10));
-  t.false(course.stalled(policy, at(13)));
-  t.true(course.stalled(policy, at(14)), 'three times what the last pass took');
-  course.resumed(at(14));
-  course.signed(statement, at(14));
-  t.false(course.stalled(policy, at(26)));
-  t.true(course.stalled(policy, at(27)));
-  course.resumed(at(40));
-  course.signed(statement, at(40));
-  t.false(course.stalled(policy, at(70)));
-  t.true(course.stalled(policy, at(71)), 'what comes later than half a lease is worth little');
+  schedule.begin(0, policy, at(10));
+  schedule.signed(statement, at(10));
+  t.false(schedule.stalled(policy, at(13)));
+  t.true(schedule.stalled(policy, at(14)), 'three times what the last pass took');
+  schedule.resumed(at(14));
+  schedule.signed(statement, at(14));
+  t.false(schedule.stalled(policy, at(26)));
+  t.true(schedule.stalled(policy, at(27)));
+  schedule.resumed(at(40));
+  schedule.signed(statement, at(40));
+  t.false(schedule.stalled(policy, at(70)));
+  t.true(schedule.stalled(policy, at(71)), 'what comes later than half a lease is worth little');
 });
 
 test('audits are never planned so rarely that the lease ends between them, unless the policy does so', (t) => {
