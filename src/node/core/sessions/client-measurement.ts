@@ -7,7 +7,7 @@
  */
 
 import type { AuditSample, MeasurementFacts } from '#state-machine/model.js';
-import { isJudgeable, outageFacts } from '#state-machine/audits/measurement-facts.js';
+import { isJudgeable } from '#state-machine/audits/measurement-facts.js';
 import { bestSample } from '#state-machine/audits/verdict.js';
 import { equalBytes } from '#base/bytes.js';
 import { durNs, NS_PER_MS, NS_PER_S, type ClockReading, type DurNs } from '#base/time/types.js';
@@ -16,6 +16,7 @@ import { hostReportOfReadings } from '#evidence/host-report.js';
 import { featureOfReport } from '#evidence/interlock-report.js';
 import type { SessionRequest, SessionResponse } from '#platform/wire/messages.js';
 import type { Environment } from '../environment.js';
+import { MeasuringClock } from '../measuring-clock.js';
 import { faultOfReadings } from './statement-faults.js';
 
 /** Exchanges per audit; the one with the shortest round trip counts. */
@@ -61,10 +62,7 @@ export class ClientMeasurement {
   readonly #send: (message: SessionResponse) => void;
   readonly #done: (result: MeasurementFacts | string, detail?: string) => void;
   #timescale: 'tai' | 'utc' = 'tai';
-  /** This node's clock, as it was read last, and the bounds of all its readings so far. */
-  #clock: ClockReading;
-  #low: bigint;
-  #high: bigint;
+  readonly #clock: MeasuringClock;
   /** The probe that waits for its answer. */
   #probe: { readonly nonce: Uint8Array; readonly sent: ClockReading } | null = null;
   #cancelTimer: () => void = () => undefined;
@@ -83,9 +81,7 @@ export class ClientMeasurement {
     this.#node = node;
     this.#client = client;
     this.#seed = node.env.random(16);
-    this.#clock = clock;
-    this.#low = clock.best - clock.latest;
-    this.#high = clock.best - clock.earliest;
+    this.#clock = new MeasuringClock(clock);
     this.#send = send;
     this.#done = done;
   }
@@ -100,7 +96,7 @@ export class ClientMeasurement {
     this.#expectAnswer();
     const sent = env.clockReading();
     this.#probe = { nonce, sent };
-    this.#widen(sent);
+    this.#clock.widen(sent);
     this.#send({ kind: 'probe', request: this.request, nonce });
   }
 
@@ -109,9 +105,8 @@ export class ClientMeasurement {
     const probe = this.#probe;
     if (probe === null || !equalBytes(reply.nonce, probe.nonce)) return;
     this.#probe = null;
-    this.#widen(arrived);
-    const before = this.#clock;
-    this.#clock = arrived;
+    const before = this.#clock.last;
+    this.#clock.advance(arrived);
     const sample = { t1: probe.sent.best, t2: reply.received, t3: reply.transmitted, t4: arrived.best };
     if (arrived.epoch !== before.epoch) this.end('CLOCK_DISRUPTED');
     // One measurement states one TAI − UTC, so it cannot combine readings from before and after a leap second.
@@ -178,33 +173,15 @@ export class ClientMeasurement {
     this.#cancelTimer = this.#node.env.timers.after(ANSWER_DEADLINE, () => this.end('PROBE_TIMEOUT'));
   }
 
-  #widen({ earliest, best, latest }: ClockReading): void {
-    if (best - latest < this.#low) this.#low = best - latest;
-    if (best - earliest > this.#high) this.#high = best - earliest;
-  }
-
   #facts(clientStatement: Uint8Array, clientSignature: Uint8Array): MeasurementFacts {
     const { device, session, request } = this.#client;
-    const clock = this.#clock;
     return {
       device,
       session,
       request,
       samples: this.#samples,
       timescale: this.#timescale,
-      taaLow: durNs(this.#low),
-      taaHigh: durNs(this.#high),
-      clockState: clock.state,
-      clockEpoch: clock.epoch,
-      clockSamples: clock.samples,
-      rhoPpb: clock.rhoPpb,
-      taiMinusUtc: clock.taiMinusUtc,
-      leap: clock.leap,
-      unmonitored: clock.unmonitored,
-      anomaly: clock.anomaly,
-      ...outageFacts(clock),
-      peers: clock.peers,
-      peerRounds: clock.peerRounds,
+      ...this.#clock.facts(),
       run: this.#node.run,
       seed: this.#seed,
       clientStatement,

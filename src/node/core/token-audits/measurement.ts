@@ -5,7 +5,7 @@
  * between makes the interval wider, never wrong.
  */
 
-import { isJudgeable, outageFacts } from '#state-machine/audits/measurement-facts.js';
+import { isJudgeable } from '#state-machine/audits/measurement-facts.js';
 import type { AuditSample, Judgement, MeasurementFacts } from '#state-machine/model.js';
 import { clamp, durNs, NS_PER_S, taiNs, type ClockReading } from '#base/time/types.js';
 import { equalBytes } from '#base/bytes.js';
@@ -29,6 +29,7 @@ import {
   type Stamp,
 } from '#evidence/token/response.js';
 import type { Environment } from '../environment.js';
+import { MeasuringClock } from '../measuring-clock.js';
 import { isSettled, waitBeforeRequest, type AimingPlan } from './aiming.js';
 import {
   rejectionProblem,
@@ -98,10 +99,7 @@ export class TokenAuditRun {
   /** Wanted units come first, and among them the one with the most tokens. */
   readonly #series: Series[] = [];
   #requests = 0;
-  /** The last reading of the node's clock, and the bounds of TAA − UTC over all readings. */
-  #clock: ClockReading;
-  #low: bigint;
-  #high: bigint;
+  readonly #clock: MeasuringClock;
   #isOver = false;
   #release: () => void = () => undefined;
 
@@ -117,9 +115,7 @@ export class TokenAuditRun {
     this.#plan = plan;
     this.#done = done;
     this.#first = env.clockReading();
-    this.#clock = this.#first;
-    this.#low = this.#first.best - this.#first.latest;
-    this.#high = this.#first.best - this.#first.earliest;
+    this.#clock = new MeasuringClock(this.#first);
   }
 
   get requests(): number {
@@ -200,13 +196,11 @@ export class TokenAuditRun {
 
   /** Widens the bounds by a reading. @returns false if it cannot be combined with the others */
   #include(reading: ClockReading): boolean {
-    const { earliest, best, latest, epoch, taiMinusUtc, leap } = reading;
+    const { epoch, taiMinusUtc, leap } = reading;
     const first = this.#first;
     if (epoch !== first.epoch || taiMinusUtc !== first.taiMinusUtc || leap === 'inProgress') return false;
     if (reading.state !== 'synchronised' && reading.state !== 'holdover') return false;
-    this.#clock = reading;
-    if (best - latest < this.#low) this.#low = best - latest;
-    if (best - earliest > this.#high) this.#high = best - earliest;
+    this.#clock.advance(reading);
     return true;
   }
 
@@ -233,7 +227,7 @@ export class TokenAuditRun {
     else if (
       this.#requests < this.#plan.maxTokens &&
       !isFull &&
-      this.#clock.mono - this.#first.mono < MAX_DURATION
+      this.#clock.last.mono - this.#first.mono < MAX_DURATION
     )
       this.advance();
     else this.#end(this.#factsOf(this.#series[0] ?? series), null);
@@ -242,7 +236,8 @@ export class TokenAuditRun {
   #hasSoughtInVain(): boolean {
     const { seekFor = MAX_DURATION } = this.#plan;
     return (
-      this.#clock.mono - this.#first.mono > seekFor && !this.#series.some((series) => this.#isWanted(series))
+      this.#clock.last.mono - this.#first.mono > seekFor &&
+      !this.#series.some((series) => this.#isWanted(series))
     );
   }
 
@@ -281,7 +276,6 @@ export class TokenAuditRun {
     evidence: Omit<TokenFacts, 'checkpoint' | 'requests'>,
   ): MeasurementFacts {
     const { device, session, request, run, seed, checkpoint } = this.#plan.binding;
-    const clock = this.#clock;
     return {
       device,
       session,
@@ -290,19 +284,7 @@ export class TokenAuditRun {
       seed,
       samples,
       timescale: 'utc',
-      taaLow: durNs(this.#low),
-      taaHigh: durNs(this.#high),
-      clockState: clock.state,
-      clockEpoch: clock.epoch,
-      clockSamples: clock.samples,
-      rhoPpb: clock.rhoPpb,
-      taiMinusUtc: clock.taiMinusUtc,
-      leap: clock.leap,
-      unmonitored: clock.unmonitored,
-      anomaly: clock.anomaly,
-      ...outageFacts(clock),
-      peers: clock.peers,
-      peerRounds: clock.peerRounds,
+      ...this.#clock.facts(),
       clientStatement: new Uint8Array(0),
       clientSignature: new Uint8Array(0),
       tokenAudit: { ...evidence, checkpoint, requests: this.#requests },
