@@ -15,12 +15,7 @@ import { hasFeature, introducesFeature } from '#evidence/features.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { doubtsAfter } from '#evidence/doubts/causes.js';
 import { areComplete, isSameDoubt, NO_DOUBTS, type KnownDoubts } from '#evidence/doubts/known-doubts.js';
-import {
-  decisionFields,
-  measuredErrorOf,
-  type DecisionFields,
-  type StatedPeriod,
-} from '#evidence/doubts/decisions.js';
+import { decisionFields, type DecisionFields, type StatedPeriod } from '#evidence/doubts/decisions.js';
 import {
   doubtBody,
   endOfPeriod,
@@ -28,7 +23,6 @@ import {
   readDoubt,
   sourceOf,
   type Doubt,
-  type MeasuredError,
 } from '#evidence/doubts/doubt.js';
 import { changedFailingKeys, keyHolderBody, readKeyHolder } from '#evidence/doubts/key-holders.js';
 import { readMeasuredError } from '#evidence/doubts/measured-error.js';
@@ -197,10 +191,6 @@ function advanceRuns(
 
 const clocksOf = ({ devices }: State, [doubt]: readonly Doubt[]): readonly UnitClock[] =>
   (doubt && devices.get(sourceOf(doubt))?.device.unitClocks) ?? [];
-
-/** The error of the clock that these doubts with one number are about, if it was measured. */
-export const errorOfDoubts = (state: State, present: readonly Doubt[]): MeasuredError | undefined =>
-  measuredErrorOf(present, clocksOf(state, present));
 
 /** The further fields for the record of an order about the doubt with this number. @param stated null for a withdrawal */
 export function fieldsOfDecision(

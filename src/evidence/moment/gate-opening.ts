@@ -50,7 +50,9 @@ function wasClosedUntil(
   const hadNoLease = evidence.lapses.some(
     ({ since, certificates }) => since < moment.earliest && certificates === previous,
   );
-  return hadNoLease || (inForce?.number === previous && followsOnlyFailures(inForce, audit, evidence, moment));
+  return (
+    hadNoLease || (inForce?.number === previous && followsOnlyFailures(inForce, audit, evidence, moment))
+  );
 }
 
 /** A device that had not heard of a stop may have issued within its lease, so no restriction may lie between the two audits. */

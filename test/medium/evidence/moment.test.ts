@@ -2,7 +2,6 @@
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { readMeasurementRecord } from '#evidence/log/audit-records.js';
 import { decodeBracket, encodeBracket, type Bracket } from '#evidence/moment/bracket.js';
@@ -18,6 +17,7 @@ const MINUTE = 60n * S;
 const FAILS = 700_000_000n;
 import { judgeFetched } from '../../support/evidence/judge-fetched.js';
 import { askAudits } from '../../support/evidence/asking.js';
+import { bracketFromLog } from '../../support/operations/auditor/bracket-from-log.js';
 
 type Story = (tsa: AuditedDevice) => void;
 

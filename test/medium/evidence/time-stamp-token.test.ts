@@ -6,7 +6,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
@@ -25,6 +24,7 @@ import { AuditedDevice } from '../../support/evidence/audited-device.js';
 import { fixture } from '../../support/evidence/fixtures.js';
 import { inBer, makeToken, unitCertificate } from '../../support/evidence/token-maker.js';
 import { askAudits } from '../../support/evidence/asking.js';
+import { bracketFromLog } from '../../support/operations/auditor/bracket-from-log.js';
 
 const file = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(`tokens/${name}`)));
 const token = (bytes: Uint8Array): TimeStampToken => {

@@ -8,7 +8,6 @@
 
 import type { MethodDefinition } from '@grpc/proto-loader';
 import test from 'ava';
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
@@ -23,6 +22,7 @@ import { answerOf, cluster as pki, type TestServers } from '../../support/rpc/fa
 import { keyIn, MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { findRecords } from '#operations/cluster-client/log/log.js';
 import { openLog } from '#operations/cluster-client/log/open-log.js';
+import { bracketFromLog } from '../../support/operations/auditor/bracket-from-log.js';
 
 const world = new TwoSubscribers();
 const { device, rivalDevice } = world;

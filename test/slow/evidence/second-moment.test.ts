@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { anchorsFileFromLog } from '#operations/auditor/evidence/anchors.js';
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { taiNs } from '#base/time/types.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
@@ -51,6 +50,7 @@ import { directoryFor } from '../../support/directory-for.js';
 import { close } from '../../support/evidence/closing.js';
 import { withDoubt } from '../../support/evidence/with-doubt.js';
 import { askAudits } from '../../support/evidence/asking.js';
+import { bracketFromLog } from '../../support/operations/auditor/bracket-from-log.js';
 
 /** The first verifier is asked without a present time, and at time 0 no evidence is old. */
 const NOTHING_AGES = ['--now', '0'];

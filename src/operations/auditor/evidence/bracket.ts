@@ -158,10 +158,6 @@ export const momentFilesFromLog = (
   options?: BracketOptions,
 ): Promise<MomentFiles> => new BracketBuilder(log, device).momentFiles(when, options);
 
-/** The bracket without its supplement. @throws as `momentFilesFromLog` */
-export const bracketFromLog = async (...query: Parameters<typeof momentFilesFromLog>): Promise<Uint8Array> =>
-  (await momentFilesFromLog(...query)).bracket;
-
 /** Names everything on which the result of `prove` depends. The checkpoint fixes the contents of the leaves. */
 function keyOfSelection({ note, members }: FetchedCheckpoint, selection: Selection): string {
   const { main, further, indexes, units, moment } = selection;

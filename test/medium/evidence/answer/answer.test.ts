@@ -2,7 +2,6 @@
 
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { knowsMore } from '#operations/auditor/evidence/source.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { decode, encode, type CborMap } from '#base/cbor.js';
@@ -41,6 +40,7 @@ import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import { makeToken } from '../../../support/evidence/token-maker.js';
 import { withDoubt } from '../../../support/evidence/with-doubt.js';
 import { askCertificate, askAudits } from '../../../support/evidence/asking.js';
+import { bracketFromLog } from '../../../support/operations/auditor/bracket-from-log.js';
 
 const FAILS = 700_000_000n;
 

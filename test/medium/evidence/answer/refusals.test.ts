@@ -5,7 +5,6 @@ import { encode } from '#base/cbor.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { encodeDoubtsFile } from '#evidence/doubts/file.js';
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { leafHash, nodeHash, verifyDoubts } from '#verifier/index.js';
 import { AuditedDevice, instant } from '../../../support/evidence/audited-device.js';
 import { note, trust } from '../../../support/evidence/stories/certificate-stories.js';
@@ -15,6 +14,7 @@ import { statement } from '../../../support/evidence/statement-fixture.js';
 import { sceneOf, type Scene } from '../../../support/evidence/stories/token-stories.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { askAudits } from '../../../support/evidence/asking.js';
+import { bracketFromLog } from '../../../support/operations/auditor/bracket-from-log.js';
 
 const judgeToken = (scene: Scene, files: readonly Uint8Array[]): ReturnType<typeof askAudits> =>
   askAudits(files, { token: scene.token }, scene.tsa.trust, nodeVerifier);

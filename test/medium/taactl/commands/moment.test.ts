@@ -5,7 +5,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { durNs, taiNs } from '#base/time/types.js';
@@ -18,6 +17,7 @@ import { fixture } from '../../../support/evidence/fixtures.js';
 import { isOneSentence, type Ran } from '../../../support/taactl/run.js';
 import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { opensslTest } from '../../../support/openssl.js';
+import { bracketFromLog } from '../../../support/operations/auditor/bracket-from-log.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-moment-'));
 test.after.always(() => rmSync(directory, { recursive: true, force: true }));

@@ -3,7 +3,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { encodePem } from '#platform/pki/pem.js';
@@ -25,6 +24,7 @@ import { taactl } from '../../../support/taactl/run.js';
 import { AuditedDevice, DAY, instant, LEASE } from '../../../support/evidence/audited-device.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import type { Language } from '#base/language.js';
+import { bracketFromLog } from '../../../support/operations/auditor/bracket-from-log.js';
 
 const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));
 const genesis = golden('formats/bracket-genesis.cbor');

@@ -1,12 +1,12 @@
 /** Builds a test TSA with a token that all evidence supports, and later discoveries that can put the token in doubt, such as stolen keys. */
 
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { durNs, taiNs, type TaiInterval } from '#base/time/types.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import { S } from '../../state-machine/cluster.js';
 import { DAY, type AuditedDevice } from '../audited-device.js';
 import { makeToken, unitCertificate } from '../token-maker.js';
+import { bracketFromLog } from '../../operations/auditor/bracket-from-log.js';
 
 export const unitKey = generateKey('ecdsa-p256');
 export const token = makeToken(unitKey, { genTime: '20261223000626Z' });

@@ -1,6 +1,5 @@
 /** Holds scenarios of a TSA that is audited by token every minute: the events between two of its audits, and the evidence about that period. */
 
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { spkiOf } from '#platform/pki/signer.js';
 import { taiNs } from '#base/time/types.js';
 import type { Answer } from '#verifier/index.js';
@@ -9,6 +8,7 @@ import { MS, S } from '../../state-machine/cluster.js';
 import { TokenAuditedDevice, type TokenMeasurementFacts } from '../../state-machine/token-device.js';
 import { AuditedDevice, DAY, instant } from '../audited-device.js';
 import { withDoubt } from '../with-doubt.js';
+import { bracketFromLog } from '../../operations/auditor/bracket-from-log.js';
 
 export class TokenStory {
   /** It serves the log and the doubts files of the cluster that both devices share. */

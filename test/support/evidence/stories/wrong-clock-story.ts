@@ -8,7 +8,6 @@ import { hexOf } from '#base/bytes.js';
 import { encodeDeviceReport, type DeviceReport } from '#evidence/device-reports.js';
 import { OPEN_END, type DoubtPeriod } from '#evidence/doubts/doubt.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { durNs, HOUR } from '#base/time/types.js';
@@ -18,6 +17,7 @@ import { clusterId, S } from '../../state-machine/cluster.js';
 import { TokenAuditedDevice } from '../../state-machine/token-device.js';
 import { AuditedDevice, DAY } from '../audited-device.js';
 import { askAudits } from '../asking.js';
+import { bracketFromLog } from '../../operations/auditor/bracket-from-log.js';
 
 export class WrongClockStory {
   readonly source: AuditedDevice;
