@@ -161,7 +161,8 @@ export function verifyEvidenceFile(
   const unnamed: Uint8Array[] = [];
   for (const der of file.certificates) {
     const hash = hexOf(sha256(der));
-    const unit = named.has(hash) ? readUnitCertificate(der) : null;
+    // A copy, because the decoder gives all certificates one buffer, which anybody can pad.
+    const unit = named.has(hash) ? readUnitCertificate(new Uint8Array(der)) : null;
     if (unit === null) unnamed.push(der);
     else certificates.set(hash, unit);
   }

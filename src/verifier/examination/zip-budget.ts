@@ -28,7 +28,8 @@ export class ZipBudget {
     if (this.#seen.has(digest)) return true;
     const proof = kind === 'proof' ? orNull(() => decodeProofFile(file)) : null;
     const items = (proof?.files ?? [file]).reduce((sum, part) => sum + decodedSize(part), 0);
-    const size = items + file.length;
+    // Each file has a limit of its own, so any one file fits.
+    const size = Math.min(items + file.length, MAX_DECODED_BYTES);
     const list = hourlyListIn(file);
     const keys = list === null ? [...(proof?.stamps.keys() ?? [])] : [`${list.device} ${list.hour}`];
     const sums = keys.map((key) => [key, (this.#onDemand.get(key) ?? 0) + size] as const);

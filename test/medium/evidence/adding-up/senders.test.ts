@@ -109,7 +109,13 @@ test('an opened evidence file holds nothing of the certificates that no statemen
   const padded = { ...rest, days: [...days, ...days], certificates: [...padding, ...certificates] };
   const open = (file: Uint8Array) => verifyEvidenceFile(file, tsa.trust, nodeVerifier);
   t.like(open(genuine), { ok: true });
-  t.deepEqual(open(encodeEvidenceFile(padded)), open(genuine));
+  const opened = open(encodeEvidenceFile(padded));
+  t.deepEqual(opened, open(genuine));
+  const buffers = opened.ok ? opened.file.certificates.map(({ buffer }) => buffer.byteLength) : [];
+  t.deepEqual(
+    buffers,
+    certificates.map(({ length }) => length),
+  );
 });
 
 test.serial(
