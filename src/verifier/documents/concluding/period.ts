@@ -4,11 +4,12 @@
  * for the answer count for the period.
  */
 
+import { rememberingEach } from '#base/caches/remember.js';
 import { min } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
+import type { Link } from '../matching/detached.js';
 import type { Matches } from '../matching/matches.js';
 import type { StampGroup } from '../matching/search.js';
-import { cached } from '../names.js';
 import { isGoodResult, type JudgedDocument } from '../result.js';
 import type { DocumentFile } from '../source.js';
 import { isStamp, type StampFinding } from '../stamp.js';
@@ -52,18 +53,23 @@ export function periodTieFinder(
   const earliest = (times: readonly TaiNs[]): readonly TaiNs[] =>
     times.some(isWithin) ? [times.filter(isWithin).reduce(min)] : [];
   const namedStamps = new NamedStamps(matches, isWithin);
-  const timesOfGroups = new Map<StampGroup, readonly TaiNs[]>();
-  // Twelve monthly folders may hold the same report, each with its own token.
-  const timesOfGroup = (group: StampGroup): readonly TaiNs[] =>
-    cached(timesOfGroups, group, () =>
-      earliest(
-        group.filter(({ stampFile }) => !matches.explained.has(stampFile)).flatMap(({ times }) => times),
-      ),
-    );
-  const timesOfFile = (file: DocumentFile): readonly TaiNs[] => [
-    ...(matches.links.get(file) ?? []).filter(({ hashed }) => hashed !== null).flatMap(({ times }) => times),
-    ...(matches.groups.get(file) ?? []).flatMap(timesOfGroup),
-  ];
+  const isExplained = ({ stampFile }: Link): boolean => matches.explained.has(stampFile);
+  const timesOf = (links: readonly Link[]): readonly TaiNs[] => earliest(links.flatMap(({ times }) => times));
+  // Thousands of identical files may share a group.
+  const timesOfGroup = rememberingEach((group: StampGroup) => ({
+    all: timesOf(group),
+    unexplained: timesOf(group.filter((link) => !isExplained(link))),
+  }));
+  const timesOfFile = (file: DocumentFile): readonly TaiNs[] => {
+    const links = (matches.links.get(file) ?? []).filter(({ hashed }) => hashed !== null);
+    // Twelve monthly folders may hold the same report, each with its own token.
+    const hasItsToken = links.some((link) => link.isOwn || isExplained(link));
+    const ofGroups = (matches.groups.get(file) ?? []).map(timesOfGroup);
+    return [
+      ...timesOf(links),
+      ...ofGroups.flatMap(({ all, unexplained }) => (hasItsToken ? unexplained : all)),
+    ];
+  };
   return (files, timesOfZip) => ({
     matchingTime: earliest([...files.flatMap(timesOfFile), ...timesOfZip])[0],
     namedStamp: files.map((file) => namedStamps.findFor(file)).find((found) => found !== undefined),

@@ -421,18 +421,21 @@ test.serial('neither an added token nor a flood of later ones changes the date o
   });
 });
 
-test.serial('a document with a token of its name takes no Yes from an identical document', async (t) => {
-  const tsa = new ServedTsa().join();
-  tsa.audits(2);
-  const twin = { 'old/twin': INVOICE, 'old/tokens/twin.tsr': tsa.stamp() };
-  const tokens = [
-    { token: stampAt(tsa.unit, tsa.now, EDITED), answer: 'altered' },
-    { token: stampAt(newUnit('Unknown TSA'), tsa.now), answer: 'noEvidence' },
-  ];
-  tsa.audits(2);
-  const files = { ...twin, 'tsa.evidence': await publishedEvidence(tsa) };
-  const check = readerOf(t, tsa);
-  t.like(await check(null, files), { answer: 'yes' });
-  for (const { token, answer } of tokens)
-    t.like(await check(null, { ...files, 'tokens/invoice.tsr': token }), { answer });
-});
+test.serial(
+  'a token of its name in another folder leaves a copy its Yes, and gets a line of its own',
+  async (t) => {
+    const tsa = new ServedTsa().join();
+    tsa.audits(2);
+    const twin = { 'old/twin': INVOICE, 'old/tokens/twin.tsr': tsa.stamp() };
+    const tokens = [stampAt(tsa.unit, tsa.now, EDITED), stampAt(newUnit('Unknown TSA'), tsa.now)];
+    tsa.audits(2);
+    const files = { ...twin, 'tsa.evidence': await publishedEvidence(tsa) };
+    const check = readerOf(t, tsa);
+    t.like(await check(null, files), { answer: 'yes' });
+    for (const token of tokens) {
+      const checked = await check(null, { ...files, 'tokens/invoice.tsr': token });
+      t.like(checked, { answer: 'yes', code: 6 });
+      t.true((checked['lines'] as string[]).some((line) => line.endsWith('tokens/invoice.tsr')));
+    }
+  },
+);
