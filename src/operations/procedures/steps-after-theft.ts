@@ -49,8 +49,8 @@ function tellCa(files: readonly string[]): RemainingStep {
 
 const PUBLISH: RemainingStep = {
   step: 'publish',
-  text: 'Publish the doubt, if you publish evidence. Until then, holders of documents go on getting a Yes. The supplied timer publishes within ten minutes. Without that timer:',
-  commands: ['taactl coverage publish --out DIRECTORY'],
+  text: 'If you publish evidence, run taactl coverage publish at once, because holders of documents get a Yes until then. Where the supplied timer publishes, run this on its host:',
+  commands: ['sudo systemctl start taa-coverage'],
 };
 
 const REPLACE_KEY: RemainingStep = {
