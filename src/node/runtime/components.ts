@@ -104,9 +104,7 @@ export function openComponents(
   core.useLeapList(leap);
   hostEnvironment.usedLeapList = () => leap.list;
   const delivery: Delivery = closers.add(
-    startNoticeDelivery(core, config.notices, fileWatcher, logger, (subscriber, size) =>
-      served.backend.subscriberIndex.reportBackground(subscriber, size),
-    ),
+    startNoticeDelivery(core, config.notices, fileWatcher, logger, () => served.backend.subscriberIndex),
   );
   const roots = closers.add(new TrustedRoots(core, logger));
   const useTls = (material: TlsMaterial): void => {

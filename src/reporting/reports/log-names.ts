@@ -8,6 +8,9 @@ import { decodeDetails } from '#state-machine/subscribers/details.js';
 import { hexOf } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
 import type { CborMap } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
+import { nameStolenUnits, unitsInLists } from '#evidence/doubts/unit-names.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { decodeUnits } from '#evidence/moment/units.js';
 import { BackgroundLog, backgroundRecordTypes } from './core/background.js';
@@ -31,8 +34,11 @@ export async function readReportNames(
   const reported = new Set(report.content.devices.map(({ device }) => device));
   const devices = new Map<string, DeviceNames>();
   let details: Uint8Array | null = null;
+  const unitLists: (Uint8Array | null)[] = [];
+  // The pages look up only the thefts that the report lists as those of units.
+  const thefts: Pick<Doubt, 'id' | 'cause' | 'key'>[] = [];
   const backgroundLog = new BackgroundLog();
-  const types = [...backgroundRecordTypes, 'units', 'subscriber'];
+  const types = [...backgroundRecordTypes, 'units', 'subscriber', 'keyCompromised'];
   for await (const { index, leaf } of log.records(types, { leaf: 0 })) {
     const record = recordOf(leaf) ?? new Map();
     backgroundLog.add(index, record);
@@ -42,11 +48,16 @@ export async function readReportNames(
       if (fields.subscriber === report.subscriber) details = fields.details ?? null;
       continue;
     }
+    const stolen = type === 'keyCompromised' ? fieldsOf(type, record).spki : undefined;
+    if (stolen !== undefined) thefts.push({ id: index, cause: 'unitKey', key: sha256(stolen) });
     if (!reported.has(device) || (type !== 'registration' && type !== 'units')) continue;
     const known = devices.get(device) ?? { name: device, units: [] };
-    const found = await contentsOf(body, record);
-    if (type === 'registration') devices.set(device, { ...known, name: found.name ?? device });
-    else devices.set(device, { ...known, units: found.certificates.map(subjectOf) });
+    const bytes = await bodyOf(body, record);
+    if (type === 'registration') devices.set(device, { ...known, name: registeredNameIn(bytes) ?? device });
+    else {
+      unitLists.push(bytes);
+      devices.set(device, { ...known, units: ((bytes && decodeUnits(bytes)) ?? []).map(subjectOf) });
+    }
   }
   const subscriber = details === null ? null : decodeDetails((await body(details)) ?? new Uint8Array(0));
   const notes = new Map<string, string>();
@@ -65,24 +76,23 @@ export async function readReportNames(
     subscriber: subscriber?.name ?? report.subscriber,
     devices,
     notes,
+    stolenUnits: nameStolenUnits(thefts, unitsInLists(unitLists), subjectOf),
     background,
   };
   return { names, language: subscriber?.language ?? 'ja' };
 }
 
-/** What the body of a registration or of units holds. */
-async function contentsOf(
-  body: ReadBody,
-  record: CborMap,
-): Promise<{ readonly name: string | null; readonly certificates: readonly Uint8Array[] }> {
-  const isRegistration = commonOf(record).type === 'registration';
-  const hash = isRegistration
-    ? fieldsOf('registration', record).statementHash
-    : fieldsOf('units', record).details;
-  const bytes = hash === undefined ? null : await body(hash);
-  if (bytes === null) return { name: null, certificates: [] };
-  if (!isRegistration) return { name: null, certificates: decodeUnits(bytes) ?? [] };
-  const order = orNull(() => decodeOrderStatement(bytes).order);
+/** The body of a registration or of units; null if the record has none, or it is erased. */
+async function bodyOf(body: ReadBody, record: CborMap): Promise<Uint8Array | null> {
+  const hash =
+    commonOf(record).type === 'registration'
+      ? fieldsOf('registration', record).statementHash
+      : fieldsOf('units', record).details;
+  return hash === undefined ? null : body(hash);
+}
+
+function registeredNameIn(statement: Uint8Array | null): string | null {
+  const order = statement && orNull(() => decodeOrderStatement(statement).order);
   const identity = order !== null && 'identity' in order ? order.identity : null;
-  return { name: identity && identity.slice(identity.lastIndexOf('/') + 1), certificates: [] };
+  return identity && identity.slice(identity.lastIndexOf('/') + 1);
 }

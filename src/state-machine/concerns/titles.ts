@@ -46,12 +46,16 @@ export const causeCodeOf = ({ cause, proposed }: Pick<Doubt, 'cause' | 'proposed
 /** The cause `emergencyStop` is also recorded for the stop of a single TSA. A reader who knows that shows this cause instead. */
 export const DEVICE_STOP = 'deviceStop';
 
+/** Likewise for a reader who cannot tell whether a TSA or the service was stopped. */
+export const ANY_STOP = 'anyStop';
+
 const causes: Readonly<Record<string, Readonly<Record<string, Translations>>>> = {
   keyCompromised: stolenKeyTitles,
   doubt: { ...doubtCauseTitles, ...proposedCauseTitles },
   incident: {
     ...incidentCauses,
     [DEVICE_STOP]: { en: 'A TSA was stopped without notice', ja: 'TSA の予告なしの停止' },
+    [ANY_STOP]: { en: 'A stop was ordered without notice', ja: '予告なしの緊急停止' },
   },
 };
 

@@ -16,7 +16,7 @@ import {
 } from '../config/notices.js';
 import { WatchedFiles } from '../watched-files.js';
 import { MailAccountCheck } from './account-check.js';
-import { ReportAttachments, type FindBackground } from './report-attachments.js';
+import { ReportAttachments, type ReportIndex } from './report-attachments.js';
 import { Dispatcher, type DispatcherHost } from './dispatcher.js';
 import { sendTestMail } from './mail-test.js';
 import { mailSecretsIn, rootsIn, type SmtpAccess } from './secrets.js';
@@ -39,7 +39,7 @@ export function startNoticeDelivery(
   config: NoticeConfig,
   watcher: FileWatcher,
   logger: Logger,
-  findBackground: FindBackground,
+  reportIndex: () => ReportIndex,
 ): Delivery {
   const { smtp, smtpReadingNow } = watchMailFiles(config.smtp, watcher, logger);
   const webhookRoots = new WatchedFiles(rootsIn(config.webhook.ca), watcher, logger);
@@ -59,7 +59,7 @@ export function startNoticeDelivery(
     roots: () => webhookRoots.get(),
     variables: process.env,
   });
-  const reports = new ReportAttachments(core, config.issuer ?? cluster, findBackground);
+  const reports = new ReportAttachments(core, config.issuer ?? cluster, reportIndex);
   const host = createDispatcherHost(core, reports);
   const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
   const dispatcher = new Dispatcher(host, { email, webhook }, logger);

@@ -22,6 +22,8 @@ import type { NamesRequest } from '../reporting/report-worker.js';
 import { printedSubjectOf } from '#platform/files/certificate-chain.js';
 import { LedgerError } from '#audit/errors.js';
 import { StoreError } from '../../store/errors.js';
+import { nameStolenUnits, unitsInLists } from '#evidence/doubts/unit-names.js';
+import type { SubscriberIndexBackend } from '#rpc/backend.js';
 import type { RenderedNotice } from '#reporting/notices/index.js';
 
 type Files = readonly Attachment[] | null;
@@ -32,20 +34,22 @@ const CACHE_MS = 60_000;
 /** A node that has just started may need several queries, each of which waits three seconds, until it has searched its log. */
 const BACKGROUND_ATTEMPTS = 10;
 
-/** @param size the number of leaves from which the report was derived @throws RpcError while the node's index is not ready */
-export type FindBackground = (subscriber: string, size: number) => Promise<ReportBackground>;
+export type ReportIndex = Pick<SubscriberIndexBackend, 'reportBackground' | 'unitLists'>;
 
 export class ReportAttachments {
   readonly #core: NodeCore;
   readonly #issuer: string;
-  readonly #findBackground: FindBackground;
+  readonly #index: () => ReportIndex;
   readonly #renderer = new ReportRenderer();
   readonly #recent = new Map<string, Promise<Files>>();
   #isClosed = false;
 
-  /** @param issuer name of the Time Assessment Authority on the pages */
-  constructor(core: NodeCore, issuer: string, findBackground: FindBackground) {
-    this.#findBackground = findBackground;
+  /**
+   * @param issuer name of the Time Assessment Authority on the pages
+   * @param index is opened later than the delivery
+   */
+  constructor(core: NodeCore, issuer: string, index: () => ReportIndex) {
+    this.#index = index;
     this.#core = core;
     this.#issuer = issuer;
   }
@@ -105,7 +109,7 @@ export class ReportAttachments {
   async #background(subscriber: string, size: number): Promise<ReportBackground | undefined> {
     for (let attempt = 0; attempt < BACKGROUND_ATTEMPTS && !this.#isClosed; attempt++)
       try {
-        return await this.#findBackground(subscriber, size);
+        return await this.#index().reportBackground(subscriber, size);
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
       }
@@ -152,7 +156,20 @@ export class ReportAttachments {
       const text = await this.#body(hash);
       if (text !== null) notes.set(hexOf(hash), new TextDecoder().decode(text));
     }
-    return { issuer: this.#issuer, subscriber, devices, notes };
+    const stolenUnits = await this.#stolenUnits(wanted.devicesWithStolenUnits);
+    return { issuer: this.#issuer, subscriber, devices, notes, stolenUnits };
+  }
+
+  /** While the index is being rebuilt, a stolen unit is named by the hash of its key. */
+  async #stolenUnits(devices: readonly string[]): Promise<ReportNames['stolenUnits']> {
+    if (devices.length === 0) return undefined;
+    const bodies: (Uint8Array | null)[] = [];
+    try {
+      for (const { units } of await this.#index().unitLists(devices)) bodies.push(await this.#body(units));
+    } catch (error) {
+      if (!(error instanceof RpcError)) throw error;
+    }
+    return nameStolenUnits(this.#core.stateMachine.doubts().doubts, unitsInLists(bodies), printedSubjectOf);
   }
 
   /** Null until a published checkpoint holds both records. */

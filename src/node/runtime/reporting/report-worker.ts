@@ -5,7 +5,7 @@ import { parentPort, workerData, type MessagePort } from 'node:worker_threads';
 import { decodeReport, reportHash } from '#reporting/reports/core/format.js';
 import { csvOf } from '#reporting/reports/rendering/csv.js';
 import { madeAt } from '#reporting/reports/rendering/figures.js';
-import type { ReportNames } from '#reporting/reports/rendering/names.js';
+import { devicesWithStolenUnits, type ReportNames } from '#reporting/reports/rendering/names.js';
 import { pdfOf } from '#reporting/reports/rendering/pdf.js';
 import { reportPage } from '#reporting/reports/rendering/report-page.js';
 import type { Language } from '#base/language.js';
@@ -20,6 +20,7 @@ export interface RenderRequest {
 /** The worker's first message, which is answered with `ReportNames`. */
 export interface NamesRequest {
   readonly devices: readonly string[];
+  readonly devicesWithStolenUnits: readonly string[];
   /** Hashes of the notes' texts. */
   readonly notes: readonly Uint8Array[];
 }
@@ -42,6 +43,7 @@ const report = decodeReport(file);
 const hash = reportHash(file);
 node.postMessage({
   devices: report.content.devices.map(({ device }) => device),
+  devicesWithStolenUnits: devicesWithStolenUnits(report.content.concerns),
   notes: report.content.notes.map(({ details }) => details),
 } satisfies NamesRequest);
 const [names] = (await once(node, 'message')) as [ReportNames];

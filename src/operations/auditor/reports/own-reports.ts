@@ -7,7 +7,15 @@ import { saltedHash } from '#base/salted-hash.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Period, ReportBackground } from '#reporting/reports/core/background.js';
 import type { MonthlyReport } from '#reporting/reports/core/format.js';
-import type { DeviceNames, ReportNames } from '#reporting/reports/rendering/names.js';
+import {
+  devicesWithStolenUnits,
+  type DeviceNames,
+  type ReportNames,
+} from '#reporting/reports/rendering/names.js';
+import { nameStolenUnits } from '#evidence/doubts/unit-names.js';
+import { listDoubts } from '../../cluster-client/doubts.js';
+import type { Client } from '../../cluster-client/messages.js';
+import { fetchUnitsEverHad } from '../../cluster-client/unit-lists.js';
 import { formatMonth, parseMonth, type Month } from '#base/time/month.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import type { Genesis } from '#evidence/genesis.js';
@@ -130,7 +138,8 @@ export async function ownNames(
   background: ReportBackground | undefined,
 ): Promise<{ readonly names: ReportNames; readonly language: Language }> {
   const devices = new Map<string, DeviceNames>();
-  for (const { device, identity, units } of await fetchClients(connected.connection)) {
+  const clients = await fetchClients(connected.connection);
+  for (const { device, identity, units } of clients) {
     const certificates = await fetchUnits(connected, units);
     devices.set(device, { name: parseIdentity(identity).name, units: certificates.map(printedSubjectOf) });
   }
@@ -148,9 +157,26 @@ export async function ownNames(
     subscriber: details?.name ?? report.subscriber,
     devices,
     notes,
+    stolenUnits: await fetchStolenUnits(connected, report, clients),
     background,
   };
   return { names, language: details?.language ?? 'ja' };
+}
+
+/** Few reports need the search for earlier units. */
+async function fetchStolenUnits(
+  { connection }: ClusterAccess,
+  { content }: MonthlyReport,
+  clients: readonly Client[],
+): Promise<ReportNames['stolenUnits']> {
+  const robbed = devicesWithStolenUnits(content.concerns);
+  if (robbed.length === 0) return undefined;
+  const doubts = (await listDoubts(connection))?.doubts ?? [];
+  const units = await fetchUnitsEverHad(
+    connection,
+    clients.filter(({ device }) => robbed.includes(device)),
+  );
+  return nameStolenUnits(doubts, units, printedSubjectOf);
 }
 
 /**

@@ -12,7 +12,7 @@ import { outageBlocks } from './availability-blocks.js';
 import { isOfDrill } from './drills.js';
 import { countText } from './figures.js';
 import { nameOf } from './names.js';
-import type { Block } from './page.js';
+import { isolated, type Block } from './page.js';
 import type { RenderContext } from './context.js';
 
 /** Rows that are printed. The report itself and its CSV file have all of them. */
@@ -75,11 +75,21 @@ export function concernBlocks(shown: RenderContext): readonly Block[] {
   // An outage is an incident to the reader, although no record of the log opens one.
   const outages = outageBlocks(shown);
   if (listed.length + outages.length === 0) return [heading, { kind: 'text', text: words.noNotes }];
-  const hasStolenUnit = listed.some(
-    ({ kind, cause, withdrawn }) => kind === 'doubt' && cause === 'unitKey' && !withdrawn,
-  );
-  const notes: readonly Block[] = hasStolenUnit ? [{ kind: 'text', text: words.stolenUnitText }] : [];
-  return [heading, ...concernTable(listed, shown), ...notes, ...outages];
+  return [heading, ...concernTable(listed, shown), ...stolenUnitNotes(listed, shown), ...outages];
+}
+
+/** The columns of the table are too narrow for the name of a certificate. */
+function stolenUnitNotes(
+  concerns: readonly ReportedConcern[],
+  { names, words }: RenderContext,
+): readonly Block[] {
+  const doubts = concerns.filter(({ kind, cause }) => kind === 'doubt' && cause === 'unitKey');
+  const texts = [...new Set(doubts.map(({ leaf }) => leaf))].flatMap((leaf) => {
+    const name = names.stolenUnits?.get(leaf);
+    return name === undefined ? [] : [words.stolenUnit(leaf, isolated(name))];
+  });
+  if (doubts.some(({ withdrawn }) => !withdrawn)) texts.push(words.stolenUnitText);
+  return texts.map((text) => ({ kind: 'text', text }));
 }
 
 export function drillBlocks(shown: RenderContext): readonly Block[] {

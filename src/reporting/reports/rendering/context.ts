@@ -4,17 +4,21 @@
  */
 
 import type { Language } from '#base/language.js';
+import { withStopsOfIncidents } from '../../history/concerns/stop-incidents.js';
 import type { DeviceBackground } from '../core/background.js';
 import type { MonthlyReport, Span } from '../core/format.js';
 import { utcLabels } from './figures.js';
-import { timeBeforeFirstAudit, withLateStart } from './first-audit.js';
+import { timeBeforeFirstAudit, withLateStart, withoutGapBeforeStart } from './first-audit.js';
 import { reportMessagesIn, type ReportMessages } from './messages.js';
 import { safeNames, type ReportNames } from './names.js';
 import { cutOut, serviceEndsOf, type ServiceEnd } from './service-end.js';
 import { recordedLabels } from './frozen-time.js';
 
 export interface RenderContext {
-  /** Without the time in which a TSA was not owed the service. The time before a TSA's first audit has the cause `notStarted`. */
+  /**
+   * Without the time in which a TSA was not owed the service. The time before a TSA's first audit has the cause `notStarted`, and is no gap.
+   * The incident of a stop tells of that stop.
+   */
   readonly report: MonthlyReport;
   readonly names: ReportNames;
   readonly language: Language;
@@ -47,10 +51,12 @@ export function renderContext(report: MonthlyReport, names: ReportNames, languag
   const unstartedOf = (device: string): Span | null => unstarted.get(device) ?? null;
   const devices = report.content.devices
     .map((one) => withLateStart(one, unstartedOf(one.device)))
+    .map((one) => withoutGapBeforeStart(one, unstartedOf(one.device)))
     .map((one) => cutOut(one, serviceEndOf(one.device).notOwed));
+  const concerns = withStopsOfIncidents(report.content.concerns);
   const utc = utcLabels(report);
   return {
-    report: { ...report, content: { ...report.content, devices } },
+    report: { ...report, content: { ...report.content, devices, concerns } },
     names: safeNames(names),
     language,
     words,

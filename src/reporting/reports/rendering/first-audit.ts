@@ -23,17 +23,30 @@ export function timeBeforeFirstAudit(
   return intersectSpans({ from: registered, to: known.firstAudit ?? removed ?? period.to }, period);
 }
 
+/** The first certificate follows its audit by a moment, which is no loss either. @param lacking the periods without a certificate */
+function untilFirstCertificate(waited: Span, lacking: readonly Span[]): Span {
+  const starting = lacking.find(
+    ({ from, to }) => from <= waited.to && waited.to < to && to - waited.to <= TIME_TO_RESUME,
+  );
+  return { from: waited.from, to: starting?.to ?? waited.to };
+}
+
+/** A TSA that has not joined yet lacks no certificate. */
+export function withoutGapBeforeStart(device: DeviceReport, waited: Span | null): DeviceReport {
+  if (waited === null) return device;
+  const { gaps, uncovered } = cutOut(device, [untilFirstCertificate(waited, device.gaps)]);
+  return { ...device, gaps, uncovered };
+}
+
 /** Gives the cause `notStarted` to the time before the first audit, unless the report's bytes have done so. */
 export function withLateStart(device: DeviceReport, waited: Span | null): DeviceReport {
   const { totals, periods } = device.availability;
   if (waited === null || totals.length === 0) return device;
   if (totals.some(({ cause }) => cause === 'notStarted')) return device;
-  // The first certificate follows its audit by a moment, which is no loss of service either.
-  const starting = periods.find(
-    ({ cause, from, to }) =>
-      cause === 'noAudit' && from <= waited.to && waited.to < to && to - waited.to <= TIME_TO_RESUME,
+  const span = untilFirstCertificate(
+    waited,
+    periods.filter(({ cause }) => cause === 'noAudit'),
   );
-  const span = { from: waited.from, to: starting?.to ?? waited.to };
   const length = durNs(span.to - span.from);
   // `cutOut` cannot remove periods that are too short to be listed, so a TSA that only waited is treated apart.
   const hasOnlyWaited = totals.reduce((sum, total) => sum + total.length, 0n) === length;

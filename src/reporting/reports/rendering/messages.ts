@@ -72,7 +72,7 @@ const english = {
   forGood: 'for good',
   leftOut: 'Time left out',
   waitLeftOutText:
-    'The table of results and the plots do not count the time before a TSA’s first audit as time without service. The CSV file counts that time.',
+    'The table of results and the plots do not count the time before a TSA’s first audit as time without service or without certificate. The CSV file counts that time.',
   leftOutText:
     'These pages leave out the time in which a TSA was retired, or its service had ended. The CSV file includes that time.',
   laboratoryOff: (length: string): string =>
@@ -113,6 +113,7 @@ const english = {
     'This report has format 1, which does not list stolen keys, incidents or certificates in doubt. Stops are on the pages of the TSAs.',
   stolenUnitText:
     'The dates of a doubt about a time-stamping unit say when a thief may have had the key. A thief can write any date, so the doubt applies to every token of that key that is not on record.',
+  stolenUnit: (doubt: number, name: string): string => `The stolen unit of doubt no. ${doubt}: ${name}`,
   drills: 'Drills',
   drillsText:
     'The TAA stopped these TSAs on purpose, to check that they obey a stop. Each stop opens an incident automatically. The CSV file lists these events like real ones.',
@@ -329,7 +330,7 @@ const japanese: ReportMessages = {
   forGood: '再開なし',
   leftOut: '集計しない時間',
   waitLeftOutText:
-    '初回の時刻監査より前の時間は、結果の表とグラフでは非稼働時間に含めていません。CSVファイルでは非稼働時間に含まれます。',
+    '初回の時刻監査より前の時間は、結果の表とグラフでは非稼働時間にも空白期間にも含めていません。CSVファイルでは含めています。',
   leftOutText:
     'TSAの廃止後とサービス終了後の時間は、この書面の数値に含めていません。CSVファイルには含まれます。',
   laboratoryOff: (length) =>
@@ -368,6 +369,7 @@ const japanese: ReportMessages = {
     'このレポートは形式1のため、鍵の危殆化、障害、疑義のある証明書は記載していません。停止指示はTSAごとのページにあります。',
   stolenUnitText:
     'タイムスタンプユニットの鍵についての疑義の日時は、第三者が鍵を持っていたおそれのある期間です。第三者は任意の日付を記載できるため、疑義は、その鍵のトークンのうち記録のないものすべてに及びます。',
+  stolenUnit: (doubt, name) => `疑義 第${doubt}号の対象のユニット：${name}`,
   drills: '訓練',
   drillsText:
     'TSAが停止指示に従うことを確認するため、訓練として停止しました。障害の記録は、停止に伴って自動で作成されたものです。CSVファイルでは、実際の停止や障害と区別せずに記載しています。',

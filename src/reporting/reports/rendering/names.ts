@@ -3,7 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import { safeLines, safeText } from '#base/safe-text.js';
 import type { ReportBackground } from '../core/background.js';
-import type { MonthlyReport } from '../core/format.js';
+import type { MonthlyReport, ReportedConcern } from '../core/format.js';
 import { formatMonth } from '#base/time/month.js';
 
 export interface DeviceNames {
@@ -20,13 +20,23 @@ export interface ReportNames {
   readonly devices: ReadonlyMap<string, DeviceNames>;
   /** Special notes by the hash that the report holds, hexadecimal. */
   readonly notes: ReadonlyMap<string, string>;
+  /** The names of stolen time-stamping units, by the leaf of each theft's report. */
+  readonly stolenUnits?: ReadonlyMap<number, string> | undefined;
   /** Absent without the log. The pages then count a retired TSA until its service ends, and state no availability below format 4. */
   readonly background?: ReportBackground | undefined;
 }
 
 /** Sanitises the texts: each name becomes one line, and nothing can change the display order of characters. */
-export const safeNames = ({ issuer, subscriber, devices, notes, background }: ReportNames): ReportNames => ({
+export const safeNames = ({
+  issuer,
+  subscriber,
+  devices,
+  notes,
+  stolenUnits = new Map(),
   background,
+}: ReportNames): ReportNames => ({
+  background,
+  stolenUnits: new Map(Array.from(stolenUnits, ([leaf, name]) => [leaf, safeText(name)])),
   issuer: safeText(issuer),
   subscriber: safeText(subscriber),
   devices: new Map(
@@ -37,6 +47,11 @@ export const safeNames = ({ issuer, subscriber, devices, notes, background }: Re
   ),
   notes: new Map(Array.from(notes, ([hash, text]) => [hash, safeLines(text)])),
 });
+
+/** The devices among whose earlier units `stolenUnits` must be sought. */
+export const devicesWithStolenUnits = (concerns: readonly ReportedConcern[]): readonly string[] => [
+  ...new Set(concerns.filter(({ cause }) => cause === 'unitKey').map(({ device }) => device)),
+];
 
 export const nameOf = ({ devices }: ReportNames, device: string): string =>
   devices.get(device)?.name ?? device;

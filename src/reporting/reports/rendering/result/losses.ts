@@ -2,8 +2,8 @@
 
 import { max } from '#base/time/arithmetic.js';
 import { MINUTE } from '#base/time/types.js';
-import { unservedCauses, type DeviceReport, type Span } from '../../core/format.js';
-import { intersectSpans, subtractSpans, type Spans } from '../../core/spans.js';
+import { unservedCauses, type DeviceReport } from '../../core/format.js';
+import { subtractSpans, type Spans } from '../../core/spans.js';
 import type { RenderContext } from '../context.js';
 import { shownAvailability, isDrillPeriod, type ShownCause } from '../drills.js';
 import { lengthText } from '../figures.js';
@@ -136,10 +136,9 @@ function lossOfCause(
 
 /** A report without availability shows a loss only by its gaps between certificates. */
 function gaps(shown: RenderContext, phrases: Phrases): readonly Loss[] {
-  const { report, words, unstartedOf, hasAvailability } = shown;
+  const { report, words, hasAvailability } = shown;
   if (report.version >= 4) return [];
-  const uncovered = (device: DeviceReport): bigint =>
-    device.uncovered - gapBeforeStart(device, unstartedOf(device.device));
+  const uncovered = (device: DeviceReport): bigint => device.uncovered - gapBeforeStart(device);
   const { affected, length } = longest(report.content.devices, uncovered);
   if (affected.length === 0) return [];
   const sentence = phrases.say.uncovered(
@@ -158,10 +157,7 @@ function gaps(shown: RenderContext, phrases: Phrases): readonly Loss[] {
   return [{ sentence, length, advice, weight: 'fault' }];
 }
 
-/** The time without a certificate in which a new TSA was not yet in service. */
-function gapBeforeStart({ registered, audits, gaps: all }: DeviceReport, unstarted: Span | null): bigint {
-  const [first] = all;
-  if (first?.from === registered && audits.certified > 0) return first.to - first.from;
-  if (unstarted === null) return 0n;
-  return lengthOfSpans(all.map((gap) => intersectSpans(gap, unstarted)).filter((part) => part !== null));
+/** Without the log, only a gap that begins with the registration shows when a new TSA was not yet in service. */
+function gapBeforeStart({ registered, audits, gaps: [first] }: DeviceReport): bigint {
+  return first?.from === registered && audits.certified > 0 ? first.to - first.from : 0n;
 }
