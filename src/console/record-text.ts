@@ -2,6 +2,8 @@
 
 import { viewRecord, type RecordJson } from '#operations/auditor/record-view.js';
 import { NO_FROZEN_TIMES } from '#operations/operator/frozen-times.js';
+import { recordOf as decodeRecord } from '#evidence/log/audit-records.js';
+import { stopEffectiveTime } from '#reporting/history/concerns/devices.js';
 import { recordCatalogue } from '#state-machine/records.js';
 import { label } from './routes/instants.js';
 import { textOf } from './view/html.js';
@@ -33,12 +35,14 @@ export function recordOf(leaf: number, bytes: Uint8Array, frozenTimes = NO_FROZE
   const fields = Object.fromEntries(flatten(viewRecord(bytes) ?? {}, []));
   const { type = '', time = '0' } = fields;
   const recorded = /^[1-9]\d*$/.test(time) ? BigInt(time) : null;
+  const stopped = type === 'stopOrder' ? stopEffectiveTime(decodeRecord(bytes) ?? new Map()) : null;
   return {
     leaf,
     type,
     says: catalogue.get(type)?.says.replace(CONTENTS_SUFFIX, '.') ?? '',
     time: recorded === null ? null : label(recorded),
     ...(recorded !== null && frozenTimes.has(recorded) && { isFrozen: true }),
+    ...(stopped !== null && { inForceSince: label(stopped) }),
     fields,
   };
 }

@@ -46,10 +46,11 @@ export class RequestFields<Asked extends FlatJson> {
   /** The reason that a person has typed for an order. */
   reason(name: keyof Asked & string): string {
     const reason = this.text(name).trim();
-    if (reason === '' || Buffer.byteLength(reason) > MAX_REASON_BYTES)
+    if (reason === '') throw new Refusal('MALFORMED_MESSAGE', 'give a reason; spaces alone are not enough');
+    if (Buffer.byteLength(reason) > MAX_REASON_BYTES)
       throw new Refusal(
         'MALFORMED_MESSAGE',
-        `a reason has 1 to ${MAX_REASON_BYTES} bytes; a Japanese character takes 3`,
+        `a reason has at most ${MAX_REASON_BYTES} bytes; a Japanese character takes 3`,
       );
     if (isDrillReason(reason)) throw new Refusal('MALFORMED_MESSAGE', DRILL_REASON_REFUSAL);
     return reason;

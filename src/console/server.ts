@@ -19,7 +19,7 @@ import { jsonHandler, Refusal, type ConsolePage, type Handler } from './route.js
 import { outageHandler } from './routes/outage.js';
 import { OrderTracker } from './order-tracker.js';
 import { signIfConfirmed, type Terminal } from './signing.js';
-import { followOrder, session, type Failure, type FailureKind } from './view/api.js';
+import { followOrder, session, SIGNED_HEADER, type Failure, type FailureKind } from './view/api.js';
 import { statusCodes } from '#platform/wire/reasons.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
@@ -43,6 +43,7 @@ function kindOf(error: Error, code: string): FailureKind {
 }
 
 const MAX_REQUEST_BYTES = 64 * 1024;
+const JSON_TYPE = 'application/json';
 
 export interface ConsoleOptions {
   /** The user's own connection and credentials, which are the console's only access to the cluster. */
@@ -137,8 +138,13 @@ async function respond(
 ): Promise<void> {
   const gone = new AbortController();
   response.once('close', () => gone.abort());
-  const [status, { type, bytes }] = await replyTo(context, request, gone.signal);
-  response.writeHead(status, { ...securityHeaders, 'content-type': type, 'content-length': bytes.length });
+  const onSigned = (): void =>
+    response
+      .writeHead(200, { ...securityHeaders, 'content-type': JSON_TYPE, [SIGNED_HEADER]: '1' })
+      .flushHeaders();
+  const [status, { type, bytes }] = await replyTo(context, request, gone.signal, onSigned);
+  if (!response.headersSent)
+    response.writeHead(status, { ...securityHeaders, 'content-type': type, 'content-length': bytes.length });
   response.end(bytes);
 }
 
@@ -146,6 +152,7 @@ async function replyTo(
   context: ServerContext,
   request: IncomingMessage,
   gone: AbortSignal,
+  onSigned: () => void,
 ): Promise<readonly [status: number, Asset]> {
   const { method, headers, url = '' } = request;
   if (!isOwnOrigin(headers, context.host)) return [403, json({ failure: stranger })];
@@ -161,9 +168,11 @@ async function replyTo(
   // Tells the page if a node could not prove that its answer is current.
   const mark = (): object | null => connection.possiblyOld && { possiblyOld: connection.possiblyOld };
   try {
-    const answer = await handler.handle(await fieldsOf(request), connected, async (proposal) =>
-      context.orders.submit(connection, await signIfConfirmed(connected, context.terminal, proposal, gone)),
-    );
+    const answer = await handler.handle(await fieldsOf(request), connected, async (proposal) => {
+      const confirmed = await signIfConfirmed(connected, context.terminal, proposal, gone);
+      onSigned();
+      return context.orders.submit(connection, confirmed);
+    });
     return [200, json({ answer: answer ?? null, ...mark() })];
   } catch (error) {
     // The status is 200, because the console itself worked even if the cluster call failed.
@@ -172,7 +181,7 @@ async function replyTo(
 }
 
 const json = (value: object): Asset => ({
-  type: 'application/json',
+  type: JSON_TYPE,
   bytes: Buffer.from(JSON.stringify(value)),
 });
 

@@ -79,11 +79,9 @@ const quietLog: StaffOverviewFacts = {
   waitingOrders: 0,
   expiries: [],
   interruptions: [],
-  incidents: nothing,
   doubts: { ...nothing, isLasting: false, known: 'all' },
-  proposedDoubts: { ...nothing, incidents: [] },
+  proposedDoubts: nothing,
   restatedWarnings: [],
-  disruptions: [],
 };
 
 /** Two nodes that are sound but for what the second one has found, and what people see of them. */

@@ -1,6 +1,13 @@
 /** The browser's client for the console's API. */
 
-import { RequestFailed, TOKEN_HEADER, type Failure, type FlatJson, type Route } from '../view/api.js';
+import {
+  RequestFailed,
+  SIGNED_HEADER,
+  TOKEN_HEADER,
+  type Failure,
+  type FlatJson,
+  type Route,
+} from '../view/api.js';
 import { address } from '../view/html.js';
 import type { PossiblyOld } from '../view/possibly-old.js';
 
@@ -18,11 +25,21 @@ export function takeToken(): boolean {
   return true;
 }
 
+export interface CallObserver {
+  readonly onFreshness?: (old: PossiblyOld | undefined) => void;
+  /** The person has confirmed the order, and the console waits for the cluster. */
+  readonly onSigned?: (() => void) | undefined;
+}
+
+function failAsClosed(): never {
+  throw new RequestFailed({ kind: 'closed', code: 'CLOSED', message: '' });
+}
+
 export async function callApi<Asked extends FlatJson, Answer>(
   { name }: Route<Asked, Answer>,
   query: Asked,
   signal: AbortSignal | null = null,
-  onFreshness?: (old: PossiblyOld | undefined) => void,
+  { onFreshness, onSigned }: CallObserver = {},
 ): Promise<Answer> {
   const response = await fetch(`/api/${name}`, {
     method: 'POST',
@@ -30,10 +47,9 @@ export async function callApi<Asked extends FlatJson, Answer>(
     body: JSON.stringify(query),
     credentials: 'omit',
     signal,
-  }).catch(() => {
-    throw new RequestFailed({ kind: 'closed', code: 'CLOSED', message: '' });
-  });
-  const said = (await response.json()) as { readonly possiblyOld?: PossiblyOld } & (
+  }).catch(failAsClosed);
+  if (response.headers.has(SIGNED_HEADER)) onSigned?.();
+  const said = (await response.json().catch(failAsClosed)) as { readonly possiblyOld?: PossiblyOld } & (
     | { readonly answer: Answer }
     | { readonly failure: Failure }
   );

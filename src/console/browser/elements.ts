@@ -7,6 +7,7 @@ export const elements = {
   main: at('main'),
   outage: at('#outage'),
   trouble: at('#trouble'),
+  overdue: at('#overdue'),
   possiblyOld: at('#possibly-old'),
   page: at('#page'),
   toast: at('#toast'),

@@ -14,8 +14,12 @@ import { render } from './render.js';
 
 const FOLLOW_EVERY_MS = 2_000;
 
+interface ShownOrder extends Omit<OrderDialog, 'send'> {
+  readonly send: (reason: string, onSigned: () => void) => Promise<OrderResult>;
+}
+
 /** Resolves when the dialog is closed. */
-export function showOrder(order: OrderDialog, language: Language): Promise<void> {
+export function showOrder(order: ShownOrder, language: Language): Promise<void> {
   const say = shellMessages[language];
   const { dialog } = elements;
   let isOpen = true;
@@ -46,8 +50,17 @@ export function showOrder(order: OrderDialog, language: Language): Promise<void>
       close(say.cancel),
       h('button', { type: 'submit', class: 'primary' }, order.action),
     );
+  const showSigned = (): void =>
+    show(
+      [banner('quiet', say.signed.title, h('p', {}, say.signed.text)), note(say.unknown.ifClosed)],
+      close(say.close),
+    );
   const send = async (reason: string): Promise<void> => {
     const bytes = new TextEncoder().encode(reason.trim()).length;
+    if (order.reason !== undefined && bytes === 0) {
+      ask('', banner('bad', say.noReason));
+      return;
+    }
     if (bytes > MAX_REASON_BYTES) {
       ask(reason, banner('bad', say.longReason(bytes, MAX_REASON_BYTES)));
       return;
@@ -55,7 +68,7 @@ export function showOrder(order: OrderDialog, language: Language): Promise<void>
     show([banner('quiet', say.confirm, h('p', {}, say.confirmHow)), note(say.withdrawn)], close(say.cancel));
     let result: OrderResult;
     try {
-      result = await order.send(reason);
+      result = await order.send(reason, showSigned);
     } catch (error) {
       const failure = failureOf(error);
       // An order that has failed is never retried automatically, so the banner must not promise a retry.

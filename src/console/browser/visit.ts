@@ -26,7 +26,7 @@ export interface VisitOptions {
 
 export function createVisit({ page, params, language, session, signal }: VisitOptions): Visit {
   /** Set while a dialog sends its order, so that closing the dialog withdraws the prompt in the terminal. */
-  let orderSignal: AbortSignal | null = null;
+  let sending: { readonly signal: AbortSignal; readonly onSigned: () => void } | null = null;
   const attempt = (work: Promise<unknown>): void => {
     work.catch((error: unknown) => {
       if (!signal.aborted) toast(failureBanner(failureOf(error), language));
@@ -47,7 +47,11 @@ export function createVisit({ page, params, language, session, signal }: VisitOp
     params,
     attempt,
     announce,
-    request: (route, query) => callApi(route, query, orderSignal ?? signal, (old) => mark(route.name, old)),
+    request: (route, query) =>
+      callApi(route, query, sending?.signal ?? signal, {
+        onFreshness: (old) => mark(route.name, old),
+        onSigned: sending?.onSigned,
+      }),
     live: (load, view, everyMs) => keepLive({ load, view, everyMs, language, signal }),
     save: (route, query) =>
       attempt(
@@ -58,12 +62,12 @@ export function createVisit({ page, params, language, session, signal }: VisitOp
       ),
     order: async (dialog) => {
       const closed = new AbortController();
-      const send = (reason: string) => {
-        orderSignal = closed.signal;
+      const send = (reason: string, onSigned: () => void) => {
+        sending = { signal: closed.signal, onSigned };
         try {
           return dialog.send(reason);
         } finally {
-          orderSignal = null;
+          sending = null;
         }
       };
       await showOrder({ ...dialog, send }, language);

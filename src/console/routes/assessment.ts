@@ -21,13 +21,13 @@ import type {
   Concern,
   DoubtsInForce,
   Matters,
-  ProposedDoubts,
   NamedDevices,
   Link,
   Member,
   Overview,
   Verdict,
 } from '../view/overview/api.js';
+import { verdictWith } from '../view/overview/records.js';
 import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
 import { nodeNames, servesTime, type SurveyedNode, type Survey } from '#operations/cluster-client/survey.js';
@@ -40,13 +40,17 @@ export interface StaffOverviewFacts {
   readonly expiries: readonly ExpiryWarning[];
   /** Those in force. */
   readonly interruptions: readonly { readonly scope: string; readonly reason: string }[];
-  /** The open incidents; null if the node cannot list them. */
-  readonly incidents: Matters | null;
   /** Those in force. */
   readonly doubts: DoubtsInForce & { readonly known: 'all' | 'notKept' | 'notEntered' | 'notReviewed' };
-  readonly proposedDoubts: ProposedDoubts;
+  readonly proposedDoubts: Matters;
   /** Warnings of the nodes that other concerns say in the console's own words. */
   readonly restatedWarnings: readonly DoubtWarning[];
+}
+
+/** The facts that need the register or the log. */
+export interface RecordedFacts {
+  /** The open incidents; null if the node cannot list them. */
+  readonly incidents: Matters | null;
   /** The last day's clock disruptions, oldest first; null if the node cannot list them. */
   readonly disruptions: readonly Disruption[] | null;
 }
@@ -94,7 +98,7 @@ export function assess(
     ...(staff === null || staff.waitingOrders === 0
       ? []
       : [{ kind: 'orders', count: staff.waitingOrders } as const]),
-    ...('matters' in known ? ownConcerns(survey, devices, known) : recordedConcerns(known)),
+    ...('matters' in known ? ownConcerns(survey, devices, known) : doubtConcerns(known)),
   ];
   const { interlocked, byToken, isCountable } = tallyOf(devices);
   return {
@@ -106,7 +110,7 @@ export function assess(
     now: survey.isTimeKnown ? label(now) : null,
     laboratory: best.laboratory,
     isAtLeapSecond: survey.seen.some(({ clock }) => servesTime(clock) && clock.leap === 'inProgress'),
-    verdict: summary === null ? ownVerdictOf(concerns, own) : verdictOf(summary, concerns),
+    verdict: summary === null ? ownVerdictOf(concerns, own) : verdictWith(summary.verdict, concerns),
     isIdle: summary?.isIdle ?? false,
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: staff?.limits ?? null,
@@ -122,13 +126,6 @@ function ownVerdictOf(concerns: readonly Concern[], own: SubscriberOverviewFacts
   if (concerns.length === 0) return 'ownWell';
   if (concerns.every(({ kind }) => kind === 'untold')) return 'ownUnknown';
   return own?.onlyDoubts && concerns.every(({ kind }) => kind === 'matter') ? 'ownDoubts' : 'ownAttention';
-}
-
-/** Only the console reads what the log holds open, and adds that to the verdict about a sound service. */
-function verdictOf({ verdict }: Summary, concerns: readonly Concern[]): Verdict {
-  if (verdict !== 'well' || concerns.length === 0) return verdict;
-  // A doubt can stay for years, and must not hide that something new needs a person.
-  return concerns.every((each) => each.kind === 'doubts' && !each.isLasting) ? 'doubts' : 'openMatters';
 }
 
 function membersOf(survey: Survey): readonly Member[] {
@@ -182,22 +179,23 @@ function ownConcerns(
   ];
 }
 
-/** Concerns that come from the log and the register rather than from a node's status. */
-function recordedConcerns(staff: StaffOverviewFacts): readonly Concern[] {
-  const { incidents, doubts, proposedDoubts, disruptions } = staff;
-  const listed = (concern: Concern & Matters): readonly Concern[] => (concern.count === 0 ? [] : [concern]);
-  return [
-    ...listed({ kind: 'proposedDoubts', ...proposedDoubts }),
-    ...(disruptions === null
-      ? [{ kind: 'untold', what: 'disruptions' } as const]
-      : disruptionConcerns(disruptions)),
-    ...(incidents === null
-      ? [{ kind: 'untold', what: 'incidents' } as const]
-      : listed({ kind: 'incidents', ...incidents })),
-    ...listed({ kind: 'doubts', ...doubts }),
-    ...(doubts.known === 'all' ? [] : [{ kind: 'untold', what: doubts.known } as const]),
-  ];
-}
+const listed = (concern: Concern & Matters): readonly Concern[] => (concern.count === 0 ? [] : [concern]);
+
+const doubtConcerns = ({ doubts, proposedDoubts }: StaffOverviewFacts): readonly Concern[] => [
+  ...listed({ kind: 'proposedDoubts', ...proposedDoubts, incidents: [] }),
+  ...listed({ kind: 'doubts', ...doubts }),
+  ...(doubts.known === 'all' ? [] : [{ kind: 'untold', what: doubts.known } as const]),
+];
+
+/** Concerns that come from the log and the register rather than from a node's state. */
+export const recordedConcerns = ({ incidents, disruptions }: RecordedFacts): readonly Concern[] => [
+  ...(disruptions === null
+    ? [{ kind: 'untold', what: 'disruptions' } as const]
+    : disruptionConcerns(disruptions)),
+  ...(incidents === null
+    ? [{ kind: 'untold', what: 'incidents' } as const]
+    : listed({ kind: 'incidents', ...incidents })),
+];
 
 function disruptionConcerns(disruptions: readonly Disruption[]): readonly Concern[] {
   const last = disruptions.at(-1);

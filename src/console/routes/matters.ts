@@ -1,6 +1,8 @@
 /** Reads the restrictions, key compromises, doubts and open incidents that the pages list for a subscriber or for the whole cluster. */
 
 import { viewRecord, type RecordView } from '#operations/auditor/record-view.js';
+import { fetchIncidentStart } from '#operations/auditor/incident-start.js';
+import { withStopsOfIncidents } from '#reporting/history/concerns/stop-incidents.js';
 import { NO_FROZEN_TIMES, type FrozenTimes } from '#operations/operator/frozen-times.js';
 import { causeCodeOf, concernTitle, DEVICE_STOP } from '#state-machine/concerns/titles.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
@@ -55,9 +57,15 @@ export function mattersOfConcerns(
   frozenTimes: FrozenTimes,
 ): readonly Matter[] {
   const matters = new Map<string, Matter>();
-  for (const concern of concerns) {
+  const dated = concerns.map((concern) => ({
+    ...concern,
+    leaf: Number(concern.leafIndex),
+    since: concern.sinceTaiNs,
+    reported: concern.reportedTaiNs,
+  }));
+  for (const concern of withStopsOfIncidents(dated)) {
     const { devices, ...rest } = matterOfConcern(
-      withStoppedDevice(concern, concerns),
+      { ...concern, sinceTaiNs: concern.since },
       names,
       now,
       frozenTimes,
@@ -66,18 +74,6 @@ export function mattersOfConcerns(
     matters.set(key, { ...rest, devices: [...(matters.get(key)?.devices ?? []), ...devices] });
   }
   return [...matters.values()];
-}
-
-/** An incident of the cause `emergencyStop` is opened right after its stop, which is either that of one TSA or that of the service. */
-function withStoppedDevice(concern: Concern, all: readonly Concern[]): Concern {
-  if (concern.kind !== 'incident' || concern.cause !== 'emergencyStop') return concern;
-  const stop = all
-    .filter(({ kind }) => kind === 'stop' || kind === 'emergency')
-    .filter(({ reportedTaiNs }) => reportedTaiNs === concern.reportedTaiNs)
-    .filter(({ leafIndex }) => Number(leafIndex) < Number(concern.leafIndex))
-    .toSorted((a, b) => Number(a.leafIndex) - Number(b.leafIndex))
-    .at(-1);
-  return stop?.kind === 'stop' ? { ...concern, cause: DEVICE_STOP, device: stop.device } : concern;
 }
 
 /** By the cause of a doubt. */
@@ -149,9 +145,10 @@ export async function matterOfIncident(
   names: DeviceNames,
   frozenTimes = NO_FROZEN_TIMES,
 ): Promise<Matter> {
-  const { number, opened, title, since, sites, subscribers } = incident;
+  const { number, opened, title, sites, subscribers } = incident;
   const { cause, device, reason, stop } = await originOf(connection, opened);
   const general = titleOf('incident', stop === null ? cause : DEVICE_STOP);
+  const since = stop === null ? incident.since : await fetchIncidentStart(connection, incident);
   const released = stop === null ? null : await findReleaseTime(connection, device, stop);
   return {
     title: title === '' ? general : { en: `${general.en}: ${title}`, ja: `${general.ja}：${title}` },

@@ -13,9 +13,16 @@ import { jumpIn } from '../view/clocks/events.js';
 import { MOST_NAMED } from '#operations/operator/doctor/tsa-names.js';
 import { fetchExpiryWarnings } from '#operations/operator/renewal/list.js';
 import type { Matter } from '../view/matters.js';
-import { overview, type Matters } from '../view/overview/api.js';
+import {
+  overview,
+  overviewRecords,
+  type Matters,
+  type Overview,
+  type OverviewRecords,
+} from '../view/overview/api.js';
 import {
   assess,
+  recordedConcerns,
   type Disruption,
   type StaffOverviewFacts,
   type SubscriberOverviewFacts,
@@ -30,6 +37,7 @@ import {
   matterOfIncident,
   type DeviceNames,
 } from './matters.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
 import { checkService } from '#operations/cluster-client/no-service.js';
 import { survey } from '#operations/cluster-client/survey.js';
 import { findRecords } from '#operations/cluster-client/log/log.js';
@@ -49,20 +57,23 @@ export const overviewPage: ConsolePage = {
   title: { en: 'Overview', ja: '概要' },
   module: 'view/overview/page.js',
   routes: [
-    jsonHandler(overview, async (_query, { connection }) => {
-      const found = await survey(connection);
-      const clients = await listClients(connection, found);
-      const devices = await devicesOf(connection, clients, found);
-      const known = connection.offers('ListConcerns')
-        ? {
-            ...(await readSubscriberFacts(connection, clients, found.now)),
-            isWithoutService: (await checkService(connection, found, clients)).isWithoutService,
-          }
-        : await readStaffFacts(connection, deviceNames(clients), found.now, Number(found.best.logSize));
-      return assess(found, devices, known);
-    }),
+    jsonHandler(overview, (_query, { connection }) =>
+      connection.offers('ListConcerns') ? readOwnOverview(connection) : readStaffOverview(connection),
+    ),
+    jsonHandler(overviewRecords, (_query, { connection }) => readRecords(connection)),
   ],
 };
+
+async function readOwnOverview(connection: Connection): Promise<Overview> {
+  const found = await survey(connection);
+  const clients = await listClients(connection, found);
+  const [devices, known, { isWithoutService }] = await Promise.all([
+    devicesOf(connection, clients, found),
+    readSubscriberFacts(connection, clients, found.now),
+    checkService(connection, found, clients),
+  ]);
+  return assess(found, devices, { ...known, isWithoutService });
+}
 
 async function readSubscriberFacts(
   connection: Connection,
@@ -87,41 +98,53 @@ async function readSubscriberFacts(
   };
 }
 
-async function readStaffFacts(
-  connection: Connection,
-  names: DeviceNames,
-  now: bigint,
-  logSize: number,
-): Promise<StaffOverviewFacts> {
-  const [limits, orders, interruptions, doubts] = await Promise.all([
+/**
+ * It waits for as many round trips as the list of TSAs. All its other calls go out beside `ListClients`, and a node answers them from its
+ * memory. Whatever reads the register or the log belongs into `readRecords`.
+ */
+async function readStaffOverview(connection: Connection): Promise<Overview> {
+  const found = await survey(connection);
+  const [clients, limits, orders, interruptions, doubts, expiries] = await Promise.all([
+    listClients(connection, found),
     limitsOf(connection),
     connection.call('ListWaitingOrders', {}).catch(nullIfCatchingUp),
     connection.call('ListInterruptions', {}).catch(nullIfCatchingUp),
     listDoubts(connection),
+    fetchExpiryWarnings(connection),
   ]);
-  const incidents = await incidentsOf(connection).catch(nullIfCatchingUp);
-  const asking =
-    doubts !== null && doubts.proposed.length > 0 ? await askingForDecision(connection, incidents ?? []) : [];
-  const others = incidents?.filter((incident) => !asking.includes(incident)) ?? null;
-  return {
+  return assess(found, await devicesOf(connection, clients, found), {
     limits,
     waitingOrders: orders?.value.orders.length ?? 0,
-    expiries: await fetchExpiryWarnings(connection),
+    expiries,
     // The end of one TSA's or one subscriber's service needs nobody.
     interruptions:
       interruptions?.value.interruptions.filter(
         ({ inForce, final, scope }) => inForce && !(final && ['device', 'subscriber'].includes(scope)),
       ) ?? [],
-    incidents: others && (await mattersOfIncidents(connection, others, names).catch(nullIfCatchingUp)),
-    ...doubtFactsOf(doubts, asking, names),
-    disruptions: await disruptionsOf(connection, now, logSize).catch(nullIfCatchingUp),
+    ...doubtFactsOf(doubts, deviceNames(clients)),
+  });
+}
+
+async function readRecords(connection: Connection): Promise<OverviewRecords> {
+  const found = await survey(connection);
+  const [doubts, incidents, disruptions] = await Promise.all([
+    listDoubts(connection),
+    incidentsOf(connection).catch(nullIfCatchingUp),
+    disruptionsOf(connection, found.now, Number(found.best.logSize)).catch(nullIfCatchingUp),
+  ]);
+  const asking =
+    doubts !== null && doubts.proposed.length > 0 ? await askingForDecision(connection, incidents ?? []) : [];
+  const others = incidents?.filter((incident) => !asking.includes(incident)) ?? null;
+  const matters = others && (await mattersOfIncidents(connection, others).catch(nullIfCatchingUp));
+  return {
+    concerns: recordedConcerns({ incidents: matters, disruptions }),
+    awaitingDecision: asking.map(({ number }) => Number(number)),
   };
 }
 
 /** A proposed doubt is told once: not again as a doubt in force, as its incident, or as a warning of the nodes. */
 function doubtFactsOf(
   listed: DoubtsOfNode | null,
-  asking: readonly RegisterEntry[],
   names: DeviceNames,
 ): Pick<StaffOverviewFacts, 'doubts' | 'proposedDoubts' | 'restatedWarnings'> {
   const proposed = listed?.proposed.map((doubt): Doubt => ({ ...doubt, proposed: true })) ?? [];
@@ -140,7 +163,7 @@ function doubtFactsOf(
   if (known === 'notReviewed' || known === 'notEntered') restatedWarnings.push(known);
   return {
     doubts: { ...mattersOf(inForce), isLasting: inForce.some(isLasting), known },
-    proposedDoubts: { ...mattersOf(proposed), incidents: asking.map(({ number }) => Number(number)) },
+    proposedDoubts: mattersOf(proposed),
     restatedWarnings,
   };
 }
@@ -162,13 +185,11 @@ async function incidentsOf(connection: Connection): Promise<readonly RegisterEnt
   return entries.filter(({ kind, closedTaiNs }) => kind === 'incident' && closedTaiNs === 0n);
 }
 
-async function mattersOfIncidents(
-  connection: Connection,
-  open: readonly RegisterEntry[],
-  names: DeviceNames,
-): Promise<Matters> {
+async function mattersOfIncidents(connection: Connection, open: readonly RegisterEntry[]): Promise<Matters> {
   const newest: Matter[] = [];
-  const frozenTimes = open.length === 0 ? NO_FROZEN_TIMES : await fetchFrozenTimes(connection);
+  if (open.length === 0) return { count: 0, newest };
+  const names = deviceNames(await fetchClients(connection));
+  const frozenTimes = await fetchFrozenTimes(connection);
   for (const entry of open.slice(-MOST_NAMED).reverse()) {
     const { number, openedLeaf, sinceTaiNs, sites, subscribers, texts } = entry;
     // Texts are files at the node, so only those that are shown are read.

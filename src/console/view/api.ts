@@ -4,6 +4,9 @@ import type { Bilingual } from './language.js';
 
 export const TOKEN_HEADER = 'x-console-token';
 
+/** The headers of an order's response are sent as soon as the order is signed, with this one. The body follows with the cluster's answer. */
+export const SIGNED_HEADER = 'x-console-signed';
+
 export type FlatJson = Readonly<Record<string, string | number | boolean>>;
 export type EmptyQuery = Readonly<Record<string, never>>;
 

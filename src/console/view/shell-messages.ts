@@ -18,6 +18,11 @@ export const shellMessages = bilingual({
     unsigned: 'Nothing is signed until you confirm it in the terminal.',
     longReason: (bytes: number, most: number) =>
       `The reason is too long: it has ${bytes} bytes, and ${most} are allowed. A Japanese character takes 3.`,
+    noReason: 'Enter a reason. Spaces alone are not enough.',
+    signed: {
+      title: 'The order is signed, and waits for the cluster',
+      text: 'Nothing more is needed in the terminal. Without a majority of the nodes, the answer can take half a minute.',
+    },
     confirm: 'Confirm in the terminal',
     confirmHow:
       'The terminal in which the console runs shows what will be signed. Read it, and type its number there.',
@@ -89,6 +94,11 @@ export const shellMessages = bilingual({
     unsigned: '端末で確認するまで、署名は行われません。',
     longReason: (bytes, most) =>
       `理由が長すぎます（${bytes} バイト）。${most} バイト以内にしてください。日本語は 1 文字が 3 バイトです。`,
+    noReason: '理由を入力してください。空白だけでは理由になりません。',
+    signed: {
+      title: '指示に署名しました。クラスタの応答を待っています',
+      text: '端末での操作は完了しています。過半数のノードが応答しない場合は、30 秒ほどかかることがあります。',
+    },
     confirm: '端末で確認してください',
     confirmHow:
       'コンソールを起動した端末に、署名する内容が表示されています。内容を確かめ、表示された番号を端末に入力してください。',

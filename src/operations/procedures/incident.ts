@@ -18,6 +18,7 @@ import { openLog } from '../cluster-client/log/open-log.js';
 import { fetchClients } from '../cluster-client/answers.js';
 import { fetchDoubtsInLog } from './doubts.js';
 import { certificatesInDoubt } from '../auditor/evidence/certificates-in-doubt.js';
+import { withIncidentStart } from '../auditor/incident-start.js';
 import { scanning, WHOLE_LOG } from '../auditor/scanning.js';
 import { incidentCauseNames, type IncidentCause } from '#state-machine/register/kinds.js';
 
@@ -177,7 +178,7 @@ async function timelineOf(connection: Connection, entry: EntryWithTexts, from: b
  */
 export async function investigateIncident(connected: ClusterAccess, number: number, onScan: () => void) {
   const { connection } = connected;
-  const entry = await fetchEntry(connected, number);
+  const entry = await withIncidentStart(connection, await fetchEntry(connected, number));
   if (entry.kind !== 'incident')
     throw usageError(
       `entry ${entry.number} is not an incident; taactl register list --kind incident shows them`,

@@ -37,7 +37,7 @@ import { directoryFor } from '../../support/directory-for.js';
 import { cluster as pki, clusterId, type TestServers } from '../../support/rpc/fake-node.js';
 import { MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { taactl } from '../../support/taactl/run.js';
-import { consoleOf, contradiction, nodeOf } from '../../support/console/world.js';
+import { consoleOf, contradiction, nodeOf, wholeOverview } from '../../support/console/world.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { TokenAuditedDevice } from '../../support/state-machine/token-device.js';
 
@@ -87,7 +87,7 @@ const overviewOf = async (
   node?: TestServers,
 ) => {
   const { ask } = await consoleOf(t, world, node ?? (await nodeOf(t, world)), role);
-  const shown = await ask(overview, {});
+  const shown = role === 'subscriber' ? await ask(overview, {}) : await wholeOverview({ ask });
   return { ...shown, said: (language: Language = 'en') => textOf(overviewView(shown, language)) };
 };
 

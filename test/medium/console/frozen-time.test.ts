@@ -10,7 +10,7 @@ import { overviewView } from '#console/view/overview/page.js';
 import * as tsas from '#console/view/tsas/api.js';
 import { HOUR } from '#console/view/window.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { consoleOf, nodeOf } from '../../support/console/world.js';
+import { consoleOf, nodeOf, wholeOverview } from '../../support/console/world.js';
 import { release, stop } from '../../support/evidence/stories/token-stories.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { S } from '../../support/state-machine/cluster.js';
@@ -61,7 +61,7 @@ test.serial(
 test.serial('staff read "not before" for the incident of that stop', async (t) => {
   const world = stoppedTwice();
   const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'admin');
-  const said = textOf(overviewView(await ask(overview, {}), 'en'));
+  const said = textOf(overviewView(await wholeOverview({ ask }), 'en'));
   t.regex(said, new RegExp(`Began not before ${TIME} [^·]*· Reason: in the outage`));
 });
 

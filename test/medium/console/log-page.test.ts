@@ -42,6 +42,24 @@ test('a record is shown in sentences, with the name of its device', (t) => {
   );
 });
 
+test('the comparison of a clock that serves no time is not told as an agreement with its reference', (t) => {
+  const fields = {
+    type: 'clockComparison',
+    node: 'n1',
+    source: 'nict',
+    offset: -102_000,
+    uncertainty: 50_000,
+  };
+  const inState = (state: string, language: Language): string =>
+    said(recordOf(9, encode({ ...fields, state })), language);
+  for (const state of ['synchronised', 'holdover'])
+    t.regex(inState(state, 'en'), /^The clock of n1 differed from nict/);
+  for (const state of ['unsynchronised', 'acquiring', 'disrupted', 'outOfTolerance']) {
+    t.regex(inState(state, 'en'), /^n1 was serving no time\..* does not show that the reference was right/);
+    t.regex(inState(state, 'ja'), /^n1 は時刻を配信していませんでした/);
+  }
+});
+
 test('every type of record has its sentence in both languages', (t) => {
   for (const { type } of recordCatalogue) {
     const record = recordOf(9, encode({ type }));

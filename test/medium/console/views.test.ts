@@ -5,7 +5,7 @@ import type { Device } from '#operations/cluster-client/device-summary.js';
 import type { HostClockCode } from '#clock/chronyd/host-check.js';
 import type { AnomalyCode } from '#clock/core/events.js';
 import type { TransitionReason } from '#clock/core/machine.js';
-import { assess, type StaffOverviewFacts } from '#console/routes/assessment.js';
+import { assess, recordedConcerns, type StaffOverviewFacts } from '#console/routes/assessment.js';
 import { deviceOf } from '#operations/cluster-client/devices.js';
 import { surveyOf, type SurveyedNode } from '#operations/cluster-client/survey.js';
 import { anomalies, transitionReasons } from '#console/view/clocks/events.js';
@@ -16,6 +16,7 @@ import { flat, h, textOf, type Child, type Tag } from '#console/view/html.js';
 import { newExpiry } from '#state-machine/expiry/expiry.js';
 import { warningsOf } from '#state-machine/expiry/texts.js';
 import { languages } from '#console/view/language.js';
+import { withRecords } from '#console/view/overview/records.js';
 import { overviewView } from '#console/view/overview/page.js';
 import { withGaps } from '#console/view/history-panel.js';
 import { listView } from '#console/view/tsas/list.js';
@@ -33,11 +34,9 @@ const inside: StaffOverviewFacts = {
   waitingOrders: 0,
   expiries: [],
   interruptions: [],
-  incidents: { count: 0, newest: [] },
   doubts: { count: 0, newest: [], isLasting: false, known: 'all' },
-  proposedDoubts: { count: 0, newest: [], incidents: [] },
+  proposedDoubts: { count: 0, newest: [] },
   restatedWarnings: [],
-  disruptions: [],
 };
 
 const fukuoka = seen('fukuoka');
@@ -266,12 +265,14 @@ test('a warning that all nodes give is shown once, even if names and numbers dif
 test('the overview does not say that all is well while doubts, incidents or disruptions are unknown', (t) => {
   const all = surveyOf([fukuoka, osaka, tokyo], []);
   for (const unknown of [
-    { incidents: null },
-    { disruptions: null },
     { doubts: { ...inside.doubts, known: 'notKept' } },
     { doubts: { ...inside.doubts, known: 'notEntered' } },
   ] as const)
     t.is(assess(all, [], { ...inside, ...unknown }).verdict, 'openMatters');
+  for (const unknown of [{ incidents: null }, { disruptions: null }]) {
+    const concerns = recordedConcerns({ incidents: { count: 0, newest: [] }, disruptions: [], ...unknown });
+    t.is(withRecords(assess(all, [], inside), { concerns, awaitingDecision: [] }).verdict, 'openMatters');
+  }
   t.is(assess(all, [], { matters: null, onlyDoubts: false }).verdict, 'ownUnknown');
 });
 

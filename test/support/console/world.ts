@@ -20,6 +20,8 @@ import type { Role } from '#evidence/identity.js';
 import { cluster as pki, clusterId, startFake, type TestServers } from '../rpc/fake-node.js';
 import type { TwoSubscribers } from '../rpc/two-subscribers.js';
 import { overviewPage } from '#console/routes/overview.js';
+import { overview, overviewRecords, type Overview } from '#console/view/overview/api.js';
+import { withRecords } from '#console/view/overview/records.js';
 import { clocksPage } from '#console/routes/clocks.js';
 import { tsasPage } from '#console/routes/tsas.js';
 
@@ -128,6 +130,7 @@ export async function consoleOf(
   const headers = { origin, [TOKEN_HEADER]: hash.slice('#token='.length) };
   return {
     running,
+    connection,
     tls,
     port,
     headers,
@@ -152,6 +155,13 @@ export async function consoleOf(
       return said.answer;
     },
   };
+}
+
+/** The Overview of the staff, once both of its answers have come. */
+export async function wholeOverview({
+  ask,
+}: Pick<Awaited<ReturnType<typeof consoleOf>>, 'ask'>): Promise<Overview> {
+  return withRecords(await ask(overview, {}), await ask(overviewRecords, {}));
 }
 
 /** Kind and code of the failure of a question. */

@@ -109,11 +109,9 @@ function consoleFaults(
     waitingOrders: 0,
     expiries: [],
     restatedWarnings: [],
-    disruptions: [],
-    incidents: none,
     interruptions: interruptions.map(({ scope }) => ({ scope, reason: 'by order' })),
     doubts: { ...none, isLasting: false, known: 'all' },
-    proposedDoubts: { ...none, incidents: [] },
+    proposedDoubts: none,
   });
   const hasProblem = overview.concerns.some((each) => each.kind === 'finding' && each.state === 'problem');
   return [

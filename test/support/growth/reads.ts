@@ -73,6 +73,7 @@ const token = { device, token: '$TOKEN' };
 export const sweptRoutes = (end: number, sequence = 1): Readonly<Record<string, object>> => ({
   outage: {},
   overview: {},
+  'recorded-concerns': {},
   clocks: {},
   'clocks/past': { node: 'tokyo', span: 3_600_000, end },
   tsas: {},

@@ -173,7 +173,10 @@ const list = command(
       const urgency = ['failed', 'expired', 'overdue', 'incomplete', 'soon', 'complete', 'closed'];
       const rank = (entry: EntryWithTexts): number =>
         urgency.indexOf(entryStatusOf(entry, today(), drillDays));
-      const sorted = [...entries].sort((a, b) => rank(a) - rank(b) || a.number - b.number);
+      const { withIncidentStart } = await import('#operations/auditor/incident-start.js');
+      const sorted: EntryWithTexts[] = [];
+      for (const entry of entries.toSorted((a, b) => rank(a) - rank(b) || a.number - b.number))
+        sorted.push(await withIncidentStart(connected.connection, entry));
       const isTable = flags.output === 'table' || flags.output === 'wide';
       const incidents = await describeIncidents(connected.connection, isTable ? sorted : []);
       const title = {
@@ -230,7 +233,8 @@ const show = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { withFiling } = await import('#operations/auditor/compliance-source.js');
-      const listed = await fetchEntry(connected, flags.number);
+      const { withIncidentStart } = await import('#operations/auditor/incident-start.js');
+      const listed = await withIncidentStart(connected.connection, await fetchEntry(connected, flags.number));
       const [entry = listed] = await withFiling(connected.connection, [listed]);
       const steps = await stepsOf(connected.connection, entry);
       const drillDays = await fetchDrillDays(connected);

@@ -23,6 +23,8 @@ export interface LogRecord {
   readonly time: string | null;
   /** Present if cluster time may have stood still at `time`. */
   readonly isFrozen?: true;
+  /** For a stop that was recorded late: the time from which it was certainly in force. */
+  readonly inForceSince?: string;
   /** By path, such as `judgement.low`; long bytes are cut. */
   readonly fields: Readonly<Record<string, string | undefined>>;
 }

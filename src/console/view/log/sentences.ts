@@ -56,13 +56,22 @@ export function describeRecord(
   if (type === 'certificate') return say.certified(untrustedText(node), device, sequence);
   if (type === 'confirmation') return say.confirmed(untrustedText(node), device, sequence);
   const { source = '', from = '', to = '', code: anomaly = '' } = fields;
-  if (type === 'clockComparison')
-    return say.compared(
+  if (type === 'clockComparison') {
+    // A clock that serves no time begins anew from its reference, and so agrees even with a false one.
+    const isServing = fields['state'] === 'synchronised' || fields['state'] === 'holdover';
+    return (isServing ? say.compared : say.comparedWithoutTime)(
       untrustedText(node),
       untrustedText(source),
       signed(Number(fields['offset'])),
       length(Number(fields['uncertainty'])),
     );
+  }
+  const inForceSince = record.inForceSince === undefined ? null : time(record.inForceSince);
+  const earlierStop = fields['extends'];
+  if (type === 'stopOrder' && earlierStop !== undefined && inForceSince !== null) {
+    const stop = link(say.record(Number(earlierStop)), 'log', { leaf: earlierStop });
+    return say.stopDatedBack(untrustedText(node), device, inForceSince, stop);
+  }
   const detail =
     (fields['detail'] ?? '') !== '' && say.closer(untrustedText(detailText(fields['detail'] ?? '')));
   const ofPeers = peerAnomalies(node, source);
@@ -108,6 +117,7 @@ export function describeRecord(
   return spaced(
     [
       general,
+      inForceSince !== null && say.stoppedSince(inForceSince),
       leapChange !== null && leapChange.says[language],
       isOfNode && signer === undefined && say.atNode(untrustedText(node)),
       concerned !== null && tsaSentence === undefined && say.about(concerned),

@@ -42,6 +42,10 @@ export type Concern =
       readonly kind: 'untold';
       readonly what: 'own' | 'incidents' | 'disruptions' | 'notKept' | 'notEntered' | 'notReviewed';
     }
+  /** The register and the log could not be read. `message` is the error's own, in English. */
+  | { readonly kind: 'unread'; readonly message: string }
+  /** The incidents and disruptions that are shown are those of this time. */
+  | { readonly kind: 'oldRecords'; readonly asOf: string }
   | ({
       readonly kind: 'devices';
       readonly state: ToldState;
@@ -78,6 +82,8 @@ export interface NamedDevices {
 export type Verdict =
   | ServiceVerdict
   | 'openMatters'
+  /** The service runs, and nothing is known yet about the register and the log. */
+  | 'readingRecords'
   | 'doubts'
   | 'ownNoService'
   | 'ownAttention'
@@ -113,4 +119,15 @@ export interface Overview {
   readonly otherMatters: readonly Matter[];
 }
 
+/** For staff, it has nothing that needs the register or the log. */
 export const overview = route<EmptyQuery, Overview>('overview');
+
+/** What the register and the log add to the Overview of the staff. */
+export interface OverviewRecords {
+  /** The disruptions of clocks, and the open incidents other than `awaitingDecision`. */
+  readonly concerns: readonly Concern[];
+  /** The numbers of the open incidents that ask for a decision on a proposed doubt. */
+  readonly awaitingDecision: readonly number[];
+}
+
+export const overviewRecords = route<EmptyQuery, OverviewRecords>('recorded-concerns');

@@ -20,6 +20,7 @@ export const messages = bilingual({
     verdicts: {
       ...verdictTexts.en,
       well: `${verdictTexts.en.well} All is well.`,
+      readingRecords: `${verdictTexts.en.well} The register and the log are still being read.`,
       openMatters: `${verdictTexts.en.well} The matters below need a person.`,
       doubts: `${verdictTexts.en.well} Some earlier evidence is in doubt.`,
       ownNoService: noServiceMessages.en.title,
@@ -66,6 +67,11 @@ export const messages = bilingual({
         last,
         '. Find out why, even if they are synchronised again: if all clocks jump together, their reference has moved.',
       ],
+    ],
+    unread: 'Incidents and disruptions of the clocks cannot be listed now',
+    oldRecords: (asOf: Child): ConcernText => [
+      'The register and the log are slow to read',
+      ['The incidents and the disruptions of clocks on this page are those of ', asOf, '.'],
     ],
     notes: 'Notes',
     devices: {
@@ -154,6 +160,7 @@ export const messages = bilingual({
     verdicts: {
       ...verdictTexts.ja,
       well: `${verdictTexts.ja.well}すべて正常です。`,
+      readingRecords: `${verdictTexts.ja.well}台帳とログは読み込み中です。`,
       openMatters: `${verdictTexts.ja.well}ただし、対応が必要な項目があります。`,
       doubts: `${verdictTexts.ja.well}ただし、過去の証拠の一部に疑義があります。`,
       ownNoService: noServiceMessages.ja.title,
@@ -188,6 +195,11 @@ export const messages = bilingual({
     silentNode: (node) => [
       [node, ' が応答しません'],
       'TSA はほかのノードを使います。続く場合は、ネットワークを確認のうえ TAA にご連絡ください。',
+    ],
+    unread: '障害と時計の乱れを現在取得できません',
+    oldRecords: (asOf) => [
+      '台帳とログの読み込みに時間がかかっています',
+      ['障害と時計の乱れは、', asOf, ' 時点のものです。'],
     ],
     notes: '参考情報',
     disrupted: (nodes, jump, last) => [

@@ -4,7 +4,7 @@ import type { AlertState, ToldState } from '../../../operations/cluster-client/d
 import type { FindingGroup } from '../../../reporting/diagnosis/finding-group.js';
 import { clockBadge, holdoverText, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, gapAdvice, gapMessages, deviceMessages, deviceTones } from '../devices.js';
-import { count, length, recordedTime, time } from '../format.js';
+import { count, labelOfMs, length, recordedTime, time } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import { matterFacts, matterItem, matterTitle, theftAdvice, type Matter } from '../matters.js';
@@ -20,31 +20,72 @@ import {
   note,
   type Tone,
 } from '../components.js';
+import { failureOf } from '../api.js';
+import { isOverdue, timed, type Loaded } from '../overdue.js';
 import { legend } from '../plot.js';
 import { serviceTones } from '../outage.js';
 import type { Visit } from '../visit.js';
 import {
   overview,
+  overviewRecords,
   type Concern,
   type NamedDevices,
   type Member,
   type Overview,
+  type OverviewRecords,
   type Verdict,
 } from './api.js';
+import { withoutCurrentRecords, withRecords } from './records.js';
 import { siteMap } from './site-map.js';
 import { messages } from './messages.js';
 import { idleTexts } from '../../../reporting/diagnosis/verdicts.js';
 
+const EVERY_MS = 2_000;
+/** An incident is less urgent than the state of the service, and costs a node more. */
+const RECORDS_EVERY_MS = 5_000;
+
 export function open(visit: Visit): void {
-  visit.live(
-    () => visit.request(overview, {}),
-    (answer) => overviewView(answer, visit.language),
-    2_000,
-  );
+  const isOfStaff = visit.session.role !== 'subscriber';
+  let records: Loaded<OverviewRecords> | null = null;
+  let readAt = 0;
+  const readRecords = async (): Promise<void> => {
+    readAt = Infinity;
+    records = await timed(() => visit.request(overviewRecords, {}).catch(unreadRecords));
+    readAt = records.answeredAt + RECORDS_EVERY_MS;
+    live.redraw();
+  };
+  const load = async (): Promise<Overview> => {
+    const answer = await visit.request(overview, {});
+    // Only now, so that the searches of the log do not compete with the first figures.
+    if (isOfStaff && Date.now() >= readAt) void readRecords();
+    return answer;
+  };
+  const view = (answer: Overview): Child =>
+    overviewView(isOfStaff ? withLastRecords(answer, records, Date.now()) : answer, visit.language);
+  const live = visit.live(load, view, EVERY_MS);
+}
+
+const unreadRecords = (error: unknown): OverviewRecords => ({
+  concerns: [{ kind: 'unread', message: failureOf(error).message }],
+  awaitingDecision: [],
+});
+
+/** @param now POSIX ms */
+export function withLastRecords(
+  answer: Overview,
+  last: Loaded<OverviewRecords> | null,
+  now: number,
+): Overview {
+  if (last === null) return withoutCurrentRecords(answer);
+  // The question for the records waits for the next answer about the service.
+  if (!isOverdue(last, RECORDS_EVERY_MS + EVERY_MS, now)) return withRecords(answer, last.value);
+  const old = withoutCurrentRecords(withRecords(answer, last.value));
+  return { ...old, concerns: [...old.concerns, { kind: 'oldRecords', asOf: labelOfMs(last.askedAt) }] };
 }
 
 const verdictTones: Readonly<Record<Verdict, Tone>> = {
   ...serviceTones,
+  readingRecords: 'quiet',
   ownWell: 'good',
   openMatters: 'warn',
   ownAttention: 'warn',
@@ -297,6 +338,10 @@ function concernText(
     }
     case 'untold':
       return say.untold[concern.what];
+    case 'unread':
+      return [say.unread, h('span', { lang: 'en' }, untrustedText(concern.message))];
+    case 'oldRecords':
+      return say.oldRecords(time(concern.asOf));
   }
 }
 

@@ -273,7 +273,7 @@ test.serial(
     t.is(await reason.inputValue(), long);
     await reason.fill('   ');
     await reason.press('Enter');
-    await dialog.getByText('a reason has 1 to 256 bytes').waitFor();
+    await dialog.getByText('Enter a reason').waitFor();
     await reason.fill('under repair');
     await sign(page, terminal);
     await dialog.getByText('The order is in force').waitFor();
