@@ -6,7 +6,7 @@ export type NextStep =
   | 'none'
   /** The evidence does not exist yet. Check again with newer evidence: after `askAgainAt`, or the next day if that is null. */
   | 'wait'
-  /** The document shows a sign of an edit before its stamp, which `warnings` names. Let a person look before you rely on the document. */
+  /** Let a person look before you rely on the document. `warnings` names a sign of an edit or of a revocation, or the reason names what no program can fetch. */
   | 'review'
   /** The stamp is valid under your roots, but no TAA vouches for its clock. Decide whether that is enough for this document. */
   | 'unaudited'

@@ -16,6 +16,7 @@ import type { Basis } from '../moment/basis.js';
 import type { Restriction } from '../moment/restriction.js';
 import type { Reason, Refusal } from './reason.js';
 import { advice, cause, opening, prospect, uncoded } from './row.js';
+import type { PathFault } from '../validity/path.js';
 import type { RevocationReason } from '../validity/status.js';
 
 /** An audit may state a leap second that this program does not know, so an instant comes with the table that makes it UTC. */
@@ -32,9 +33,24 @@ export interface Signer {
   readonly signer: string;
 }
 
+/** Where a certificate says that a file is published. It is a stranger's text. */
+export interface Address {
+  readonly address: string | null;
+}
+
+/** The name of the CA that has issued a certificate. It is a stranger's text. */
+export interface Issuer {
+  readonly issuer: string;
+}
+
 export interface Revoked extends At {
   readonly revocation: RevocationReason | null;
 }
+
+export type Unaccepted = Extract<
+  PathFault,
+  { readonly fault: 'purpose' | 'constraint' | 'algorithm' | 'criticalExtension' }
+>;
 
 export interface Between {
   readonly before: Audit;
@@ -526,20 +542,24 @@ export const reasonTable = {
   SIGNATURE_EMPTY: cause('askSender'),
 
   /// The TSA's certificate
-  /** The stamp is valid under the reader's roots until a certain time. No TAA vouches for its clock. */
-  VALID_UNTIL: cause<At>(),
+  /** The stamp is valid under the reader's roots until a certain time, as far as revocations were known on a certain date. No TAA vouches for its clock. */
+  VALID_UNTIL: cause<At & { readonly revocationKnownAt: TaiNs | null }>(),
   /** A later good stamp covers this one, and so shows that it existed before a revocation, or before the end of its certificate. */
   COVERED_BY_LATER_STAMP: cause<At>(),
   /** The CA has revoked the TSA's certificate for a compromise, or without a reason. */
   TSA_KEY_REVOKED: cause<Revoked>(),
   /** The TSA's certificate was revoked for another reason before the stamp, or the certificate of a CA above it was revoked. */
   CERTIFICATE_REVOKED: cause<Revoked & Signer>(),
-  /** The TSA's certificate leads to none of the reader's roots. */
-  NO_TRUSTED_ROOT: cause<Signer>('askSender'),
+  /** The stamp claims a date before the revocation of its CA, but only a later stamp from before that revocation can prove it. */
+  REVOKED_AFTER_STAMP: cause(),
+  /** The TSA's certificate leads to none of the reader's roots. The sentence names the certificate that is missing or not trusted. */
+  NO_TRUSTED_ROOT: cause<Signer & Address & { readonly isAtHand: boolean }>('askSender'),
+  /** A certificate among the reader's roots has issued the path, but is not marked as that of a CA. */
+  ROOT_IS_NO_CA: cause<Signer>('review'),
   /** Neither the stamp nor any given file holds the TSA's certificate. */
   TSA_CERTIFICATE_MISSING: cause('askSender'),
   /** A certificate of the path has another purpose, breaks a constraint, or has an algorithm or a critical extension that is not judged. */
-  CERTIFICATE_NOT_ACCEPTED: cause<Signer & { readonly detail: string }>('askSender'),
+  CERTIFICATE_NOT_ACCEPTED: cause<{ readonly found: Unaccepted }>('askSender'),
   /** A certificate of the path was not valid at the date of the stamp. */
   CERTIFICATE_NOT_VALID_THEN: cause<Signer>('askSender'),
   /** A certificate of the path has expired, and no valid stamp from before its end covers this one. */
@@ -548,20 +568,48 @@ export const reasonTable = {
   STAMP_IN_FUTURE: cause('askSender'),
   /** No CRL or OCSP response is recent enough to clear a certificate of the path. */
   REVOCATION_UNKNOWN: cause<Signer>(),
+  /** A certificate of the path names neither a CRL nor an OCSP responder. */
+  NO_REVOCATION_SOURCE: cause<Signer>(),
   /** A current CRL was to be fetched, and could not be had. */
-  CRL_NOT_FETCHED: cause<Signer>(),
-  /** A CRL or an OCSP response that the reader has named lists the certificate, and cannot be verified without the certificate of its CA. */
+  CRL_NOT_FETCHED: cause<Signer & Address>(),
+  /** A current list was fetched, but it does not cover the certificate, or another key or an algorithm that is not judged has signed it. */
+  CRL_NOT_USABLE: cause<Signer & Address>(),
+  /** A `Verifier` has not asked for the CRL of an audited unit, because the unit's certificate leads to none of the reader's roots. */
+  CRL_NOT_ASKED: cause<Signer>(),
+  /** No CRL or OCSP response can be verified or asked for without the certificate of the CA. */
+  ISSUER_MISSING: cause<Signer>(),
+  /** A CRL or an OCSP response lists the certificate, and cannot be verified without the certificate of its CA. */
   CA_CERTIFICATE_MISSING: cause<Signer>(),
-  /** The loose certificates, CRLs and OCSP responses exceed their limit, so a revocation may be among those that were not read. */
-  TOO_MUCH_VALIDATION_DATA: cause(),
+  /** A CRL or an OCSP response lists the certificate, but another key or an algorithm that is not judged has signed that list. */
+  LIST_NOT_VERIFIABLE: cause<Signer & Issuer & { readonly algorithm: string | null }>(),
+
+  /// Files of certificates, CRLs and OCSP responses
+  /** The file holds none of them. */
+  NO_VALIDATION_DATA: cause('askSender'),
+  /** A part of the file is cut off, damaged or in another encoding, so a revocation may be missing. */
+  VALIDATION_FILE_DAMAGED: cause<{ readonly count: number }>('askSender'),
+  /** The file exceeds a limit, alone or with the others of its ZIP file, so a revocation may be among what was not read. */
+  TOO_MUCH_VALIDATION_DATA: cause('askSender'),
+  /** A file of roots holds no certificate, or is a time-stamp or a signature. */
+  NO_ROOT_IN_FILE: cause(),
+  /** The files of roots mark all their certificates as rejected for time-stamping. */
+  ROOTS_REJECTED: cause(),
 
   /// Advice
   /** Check again with the CA's current CRL. */
-  ADD_CRL: advice('fetchEvidence'),
-  /** Check again with the certificate and the CRL of the TSA's CA, and without other CRLs. */
-  CHECK_WITH_CA_FILES: advice('fetchEvidence'),
-  /** The CA's current CRL is older than the stamp, so check again with the next one. */
-  ADD_CRL_AFTER: advice<At>('fetchEvidence'),
+  ADD_CRL: advice<Issuer & Address>('fetchEvidence'),
+  /** The flag `--fetch-crls`, or `fetchCrl` of a `Verifier`, would fetch that CRL. */
+  USE_FETCH_CRLS: advice('fetchEvidence'),
+  /** The certificate names no HTTP address, so a person must get the CRL, for example by LDAP. */
+  ADD_CRL_BY_HAND: advice<Issuer & Address>('review'),
+  /** Get a CRL from the CA, or add the certificate itself to the roots. */
+  ADD_CRL_OR_TRUST: advice<Issuer>('review'),
+  /** Check again with the certificate of the CA. */
+  CHECK_WITH_CA_FILES: advice<Issuer & Address>('fetchEvidence'),
+  /** Ask the CA whether it has revoked the certificate. */
+  ASK_CA: advice<Issuer>('review'),
+  /** The certificate has ended, and today's CRL says nothing about it. Ask the sender for a CRL of its time. */
+  ASK_FOR_OLD_CRL: advice('askSender'),
   /** Check again with newer evidence. */
   CHECK_AGAIN: advice('fetchEvidence'),
   /** Check again after the time at which the answer can become final. */
@@ -626,6 +674,8 @@ export const reasonTable = {
   STAMP_MAY_COVER_TEXT: uncoded(),
   FIELD_MAY_COVER_TEXT: uncoded(),
   STOLEN_KEY_MAY_BE_REFUSED: uncoded<At>(),
+  STAMPED_AFTER_THEFT: uncoded(),
+  REVOCATION_NOT_JUDGED: uncoded(),
   REVOKED_KEY_MAY_BE_REFUSED: uncoded<At>(),
   KEEP_PROOF_FILE: uncoded(),
   IN_PACKED_FILES: uncoded<Quoting & { readonly file: string; readonly others: number }>(),

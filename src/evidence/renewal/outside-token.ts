@@ -9,8 +9,9 @@ import { openEnvelope } from '../token/envelope.js';
 import { readTstInfo } from '../token/tst-info.js';
 import type { ForeignCertificate } from '../validity/certificate.js';
 import { endOf, type PathFault } from '../validity/path.js';
-import { findSigners, findSignerFault, StampValidator, type RevokedCertificate } from '../validity/stamp.js';
-import { joinData, NO_DATA, readValidationData } from '../validity/validation-data.js';
+import { findSignerFault, StampValidator } from '../validity/stamp.js';
+import { findRevoked, type RevokedCertificate } from '../validity/stamp-validity.js';
+import { NO_DATA, readValidationData } from '../validity/validation-data.js';
 
 export interface OutsideToken extends TimeStampToken {
   /** The hash algorithm of the message imprint, or null if it is not accepted; and its value. */
@@ -67,22 +68,20 @@ export function verifyOutsideToken(
   renewedAt: PosixSeconds | null = null,
 ): TokenIssuer | Refusal {
   const given = roots === null ? NO_DATA : readValidationData(roots);
-  const data = joinData(given, readValidationData(token.signer.certificates));
-  const signers = findSigners(token, data);
+  const carried = readValidationData(token.signer.certificates);
+  const { signers, paths, fault } = new StampValidator(given.certificates, given, carried).examine(token);
   const [signer] = signers;
   if (signer === undefined) return unsigned(token, given.certificates);
   const name = signer.subjectName.label;
   if (roots === null) {
-    const fault = findSignerFault([signer], token.seconds);
-    return fault === null ? { name, expires: signer.notAfter } : explainFault(fault, name);
+    const own = findSignerFault([signer], token.seconds);
+    return own === null ? { name, expires: signer.notAfter } : explainFault(own, name);
   }
-  const validator = new StampValidator(given.certificates, data);
-  const paths = validator.findPaths(signers, token.seconds);
-  if ('fault' in paths) return explainFault(paths, name);
-  const revoked = paths.map((path) => validator.findRevoked(path, token.seconds, renewedAt));
-  const sound = paths.filter((_path, at) => revoked[at] === null);
-  if (sound.length > 0) return { name, expires: Math.max(...sound.map(endOf)) };
-  return explainRevocation(revoked[0] as RevokedCertificate);
+  if (fault !== null) return explainFault(fault, name);
+  const found = paths.map(({ links }) => findRevoked(links, token.seconds, renewedAt)?.revoked);
+  const sound = paths.filter((_path, at) => found[at] === undefined);
+  if (sound.length > 0) return { name, expires: Math.max(...sound.map(({ path }) => endOf(path))) };
+  return explainRevocation(found[0] as RevokedCertificate);
 }
 
 function unsigned(token: TimeStampToken, roots: readonly ForeignCertificate[]): Refusal {
@@ -100,7 +99,10 @@ function explainFault(found: PathFault, signer: string): Refusal {
   const notCertified = `its signer "${signer}" is not certified by any of the given roots`;
   switch (found.fault) {
     case 'noIssuer':
+    case 'untrustedRoot':
       return untrusted(`${notCertified}; the certificate of "${found.name}" is needed`);
+    case 'rootIsNoCa':
+      return untrusted(`${notCertified}; ${which} is not marked as that of a CA`);
     case 'constraint':
       return untrusted(`${notCertified}; the constraints in ${which} rule it out`);
     case 'purpose':

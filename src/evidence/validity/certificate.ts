@@ -1,6 +1,6 @@
 /** Reads the certificates of other people's CAs (RFC 5280 §4), whose profiles src/base/x509.ts would refuse. */
 
-import { equalBytes } from '#base/bytes.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import { contentKey, remembering } from '#base/caches/remember.js';
 import { context, DerError, DerReader, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
@@ -24,6 +24,8 @@ export interface ForeignCertificate extends UnitCertificate, Signed {
   readonly id: string;
   readonly subjectName: Name;
   readonly issuerName: Name;
+  /** Its subject key identifier, in hexadecimal. */
+  readonly keyId: string | null;
   /** Subject and alternative names. */
   readonly names: readonly GeneralName[];
   /** Version 1 has no extensions, so only the reader's trust makes such a certificate an authority. */
@@ -41,6 +43,12 @@ export interface ForeignCertificate extends UnitCertificate, Signed {
   readonly crlNames: readonly GeneralName[];
   /** Where the certificate of its issuer is published. Each is a stranger's text. */
   readonly issuerAddresses: readonly string[];
+  /** Where its issuer's OCSP responder answers. Each is a stranger's text. */
+  readonly ocspAddresses: readonly string[];
+  /** It names a distribution point of any kind, or an OCSP responder. */
+  readonly namesRevocationSource: boolean;
+  /** Its CA declares that it publishes no revocation data about it (`noRevAvail`, RFC 9608). */
+  readonly isNeverListed: boolean;
   /** It is of an OCSP responder whose own status need not be checked (RFC 6960 §4.2.2.2.1). */
   readonly needsNoCheck: boolean;
   readonly unknownCritical: string | null;
@@ -53,6 +61,7 @@ export const Usage = {
   cRLSign: 0x02,
 } as const;
 const EVERY_USAGE = 0xff;
+export const ANY_PURPOSE = '2.5.29.37.0';
 
 export const allows = ({ usage }: ForeignCertificate, anyOf: number): boolean => (usage & anyOf) !== 0;
 
@@ -62,9 +71,12 @@ export const isSelfIssued = ({ subjectName, issuerName }: ForeignCertificate): b
 export const isValidAt = ({ notBefore, notAfter }: ForeignCertificate, at: number): boolean =>
   notBefore <= at && at <= notAfter;
 
+const SUBJECT_KEY_IDENTIFIER = '2.5.29.14';
 const NAME_CONSTRAINTS = '2.5.29.30';
 const CRL_DISTRIBUTION_POINTS = '2.5.29.31';
 const AUTHORITY_INFO_ACCESS = '1.3.6.1.5.5.7.1.1';
+const NO_REV_AVAIL = '2.5.29.56';
+const OCSP = '1.3.6.1.5.5.7.48.1';
 const CA_ISSUERS = '1.3.6.1.5.5.7.48.2';
 const OCSP_NO_CHECK = '1.3.6.1.5.5.7.48.1.5';
 
@@ -111,22 +123,30 @@ function parse(der: Uint8Array, id: string): ForeignCertificate | null {
   const subjectName = readName(unit.subject);
   const constraints = extensions.value(NAME_CONSTRAINTS)?.into(Tag.sequence);
   const usage = extensions.value(oids.keyUsage)?.element(Tag.bitString).content;
+  const keyId = unlessMalformed(() => extensions.value(SUBJECT_KEY_IDENTIFIER)?.octets());
+  const authority = readAuthority(extensions);
+  const ocspAddresses = readAccessAddresses(extensions, OCSP);
   return {
     ...unit,
     ...signed,
     id,
     subjectName,
     issuerName: readName(unit.issuer),
+    keyId: keyId == null ? null : hexOf(keyId),
     names: readNames(subjectName, extensions),
     isVersion1,
-    authority: readAuthority(extensions),
+    authority,
     usage: usage === undefined ? EVERY_USAGE : (usage[1] ?? 0),
     purposes: extensions.list(oids.extKeyUsage, (purposes) => purposes.oid()),
     arePurposesCritical: extensions.isCritical(oids.extKeyUsage),
     nameConstraints: constraints === undefined ? null : readNameConstraints(constraints),
     policies: readPolicies(extensions),
     crlNames: extensions.list(CRL_DISTRIBUTION_POINTS, readCrlNames)?.flat() ?? [],
-    issuerAddresses: extensions.list(AUTHORITY_INFO_ACCESS, readIssuerAddress)?.flat() ?? [],
+    issuerAddresses: readAccessAddresses(extensions, CA_ISSUERS),
+    ocspAddresses,
+    namesRevocationSource: extensions.has(CRL_DISTRIBUTION_POINTS) || ocspAddresses.length > 0,
+    // RFC 9608 §3 forbids the extension in the certificate of a CA.
+    isNeverListed: extensions.has(NO_REV_AVAIL) && authority === null,
     needsNoCheck: extensions.has(OCSP_NO_CHECK),
     unknownCritical: extensions.unknownCritical(understood),
   };
@@ -153,13 +173,27 @@ function readCrlNames(points: DerReader): readonly GeneralName[] {
   return name !== undefined && point.done ? readPointNames(name) : [];
 }
 
-function readIssuerAddress(descriptions: DerReader): readonly string[] {
-  const description = descriptions.into(Tag.sequence);
-  const method = description.oid();
-  const { form, value } = readGeneralName(description.any());
-  return method === CA_ISSUERS && form === Form.uri ? [value] : [];
+function readAccessAddresses(extensions: Extensions, wanted: string): readonly string[] {
+  const readAddress = (descriptions: DerReader): readonly string[] => {
+    const description = descriptions.into(Tag.sequence);
+    const method = description.oid();
+    const { form, value } = readGeneralName(description.any());
+    return method === wanted && form === Form.uri ? [value] : [];
+  };
+  return extensions.list(AUTHORITY_INFO_ACCESS, readAddress)?.flat() ?? [];
 }
 
 /** Where the CRLs about this certificate are published. Each is a stranger's text. */
 export const crlAddresses = ({ crlNames }: ForeignCertificate): readonly string[] =>
   crlNames.filter(({ form }) => form === Form.uri).map(({ value }) => value);
+
+/** Certificates also name LDAP addresses, which no program here asks. */
+export const isHttpAddress = (address: string): boolean => /^https?:\/\//i.test(address);
+
+/** The address to tell a reader, who can open an HTTP address most easily. */
+export const bestAddress = (addresses: readonly string[]): string | null =>
+  addresses.find(isHttpAddress) ?? addresses[0] ?? null;
+
+/** The first HTTP address that tells whether this certificate is revoked. */
+export const revocationAddress = (certificate: ForeignCertificate): string | null =>
+  [...crlAddresses(certificate), ...certificate.ocspAddresses].find(isHttpAddress) ?? null;

@@ -16,13 +16,14 @@ import { INVALIDITY_DATE, readRevocation, type Revocation, type Status } from '.
 export interface Crl extends Signed {
   /** Equal for equal bytes. */
   readonly id: string;
+  readonly der: Uint8Array;
   readonly issuerName: Name;
   readonly thisUpdate: PosixSeconds;
   readonly nextUpdate: PosixSeconds | null;
   /** Reads the entries at the first call. Call it only after the signature has been verified. */
   readonly statusOf: (certificate: ForeignCertificate) => Status;
-  /** The revocation that it claims for the certificate, if any. This keeps no entries in memory, so it needs no signature. */
-  readonly claimsAbout: (certificate: ForeignCertificate) => readonly Revocation[];
+  /** Its entry for the certificate, if any. This keeps no entries in memory, so it needs no signature. */
+  readonly claimsAbout: (certificate: ForeignCertificate) => readonly Status[];
 }
 
 /** About a million entries. */
@@ -69,12 +70,12 @@ function parse(der: Uint8Array, id: string): Crl {
     const isComplete = isUnderstood && entries.areUnderstood && covers(scope, certificate);
     return { thisUpdate, nextUpdate, revocation: revocation ?? null, isComplete };
   };
-  const claimsAbout = rememberingEach((certificate: ForeignCertificate) =>
-    certificate.issuerName.key === issuerName.key
-      ? (unlessMalformed(() => findEntry(new DerReader(list), certificate.serial)) ?? [])
-      : [],
-  );
-  return { ...signed, id, issuerName, thisUpdate, nextUpdate, statusOf, claimsAbout };
+  const claimsAbout = rememberingEach(({ serial }: ForeignCertificate): readonly Status[] => {
+    const revocation = unlessMalformed(() => findEntry(new DerReader(list), serial));
+    const isListed = revocation !== null && revocation.reason !== 'removeFromCRL';
+    return isListed ? [{ thisUpdate, nextUpdate, revocation, isComplete: false }] : [];
+  });
+  return { ...signed, id, der, issuerName, thisUpdate, nextUpdate, statusOf, claimsAbout };
 }
 
 const readSerial = (entry: DerReader): bigint => paddedInteger(entry.element(Tag.integer).content);
@@ -86,12 +87,12 @@ function readEntry(entry: DerReader): { readonly revocation: Revocation; readonl
   return { revocation: readRevocation(revokedAt, extensions.value(REASON_CODE), extensions), extensions };
 }
 
-function findEntry(list: DerReader, serial: bigint): readonly Revocation[] {
+function findEntry(list: DerReader, serial: bigint): Revocation | null {
   while (!list.done) {
     const entry = list.into(Tag.sequence);
-    if (readSerial(entry) === serial) return [readEntry(entry).revocation];
+    if (readSerial(entry) === serial) return readEntry(entry).revocation;
   }
-  return [];
+  return null;
 }
 
 interface Entries {

@@ -1,25 +1,42 @@
-/** Reads OCSP responses (RFC 6960 §4.2). ./revocation.ts decides whether the CA has authorised the signer of a response. */
+/**
+ * Writes OCSP requests, and reads the responses (RFC 6960 §4). ./revocation.ts decides whether the CA has
+ * authorised the signer of a response.
+ */
 
+import { toBase64 } from '#base/base64.js';
 import { equalBytes } from '#base/bytes.js';
 import { contentKey, remembering } from '#base/caches/remember.js';
 import type { PosixSeconds } from '#base/calendar.js';
 import { createHasher, type HashName } from '#base/crypto.js';
-import { context, DerError, DerReader, Tag } from '#base/der.js';
+import {
+  context,
+  DerError,
+  DerReader,
+  derNull,
+  integer,
+  octetString,
+  oid,
+  sequence,
+  Tag,
+} from '#base/der.js';
 import { hashNameOf, partsOf } from '../token/algorithms.js';
 import { paddedInteger, unlessMalformed } from '../token/tst-info.js';
 import { readForeignCertificate, type ForeignCertificate } from './certificate.js';
 import { Extensions, listOf, readSigned, readTime, type Signed } from './signed.js';
-import { asIncomplete, INVALIDITY_DATE, readRevocation, type Revocation, type Status } from './status.js';
+import { asIncomplete, INVALIDITY_DATE, readRevocation, type Status } from './status.js';
 
 export interface OcspResponse extends Signed {
   /** Equal for equal bytes. */
   readonly id: string;
+  readonly der: Uint8Array;
+  /** Of the certificates that it is about. */
+  readonly serials: readonly bigint[];
   readonly producedAt: PosixSeconds;
   /** They are not signed. */
   readonly certificates: readonly ForeignCertificate[];
   readonly statusesOf: (certificate: ForeignCertificate, issuer: ForeignCertificate) => readonly Status[];
   /** The revocations that it claims for the certificate, whoever has signed it. */
-  readonly claimsAbout: (certificate: ForeignCertificate) => readonly Revocation[];
+  readonly claimsAbout: (certificate: ForeignCertificate) => readonly Status[];
 }
 
 interface SingleResponse {
@@ -31,11 +48,12 @@ interface SingleResponse {
 }
 
 const BASIC_RESPONSE = '1.3.6.1.5.5.7.48.1.1';
+const SHA_1 = '1.3.14.3.2.26';
 const NONCE = '1.3.6.1.5.5.7.48.1.2';
 const CertStatus = { good: context(0, false), revoked: context(1, true) } as const;
 
 /** Real responses have a few kilobytes. */
-const MAX_RESPONSE_BYTES = 262_144;
+export const MAX_RESPONSE_BYTES = 262_144;
 const MAX_REMEMBERED = 256;
 
 const readOnce = remembering(
@@ -73,14 +91,16 @@ function parse(der: Uint8Array, id: string): OcspResponse {
   return {
     ...signed,
     id,
+    der,
+    serials: singles.map(({ serial }) => serial),
     producedAt,
     certificates: certificates?.filter((one) => one !== null) ?? [],
     statusesOf: (certificate, issuer) =>
       singles.filter((single) => isAbout(single, certificate)).map((single) => statusUnder(issuer, single)),
     claimsAbout: (certificate) =>
       singles
-        .filter((single) => isAbout(single, certificate))
-        .flatMap(({ status }) => status.revocation ?? []),
+        .filter((single) => single.status.revocation !== null && isAbout(single, certificate))
+        .map(({ status }) => asIncomplete(status)),
   };
 }
 
@@ -107,12 +127,14 @@ function readSingle(single: DerReader, isUnderstood: boolean): SingleResponse {
 }
 
 /** The hashes only select among the certificates of the CA that has signed, so SHA-1 does no harm here. */
-function isDigestOf(bytes: Uint8Array, digest: Uint8Array, hash: HashName | undefined): boolean {
-  if (hash === undefined) return false;
+function digestOf(bytes: Uint8Array, hash: HashName): Uint8Array {
   const hasher = createHasher(hash);
   hasher.update(bytes);
-  return equalBytes(digest, hasher.digest());
+  return hasher.digest();
 }
+
+const isDigestOf = (bytes: Uint8Array, digest: Uint8Array, hash: HashName | undefined): boolean =>
+  hash !== undefined && equalBytes(digest, digestOf(bytes, hash));
 
 const isAbout = (single: SingleResponse, { serial, issuer }: ForeignCertificate): boolean =>
   single.serial === serial && isDigestOf(issuer, single.issuerNameHash, single.hash);
@@ -120,3 +142,23 @@ const isAbout = (single: SingleResponse, { serial, issuer }: ForeignCertificate)
 /** A sender can bring the CA's key in another encoding, with another hash. That must hide no revocation. */
 const statusUnder = ({ spki }: ForeignCertificate, { status, issuerKeyHash, hash }: SingleResponse): Status =>
   isDigestOf(partsOf(spki).bits, issuerKeyHash, hash) ? status : asIncomplete(status);
+
+/**
+ * The URL that asks a responder about a certificate by GET. Responders that serve prepared answers know only
+ * requests with SHA-1 and without a nonce (RFC 5019 §2.1).
+ */
+export function ocspRequestAddress(
+  responder: string,
+  certificate: ForeignCertificate,
+  issuer: ForeignCertificate,
+): string {
+  const certificateId = sequence(
+    sequence(oid(SHA_1), derNull()),
+    octetString(digestOf(certificate.issuer, 'sha1')),
+    octetString(digestOf(partsOf(issuer.spki).bits, 'sha1')),
+    integer(certificate.serial),
+  );
+  const requestList = sequence(sequence(certificateId));
+  const request = sequence(sequence(requestList));
+  return `${responder.replace(/\/$/, '')}/${encodeURIComponent(toBase64(request))}`;
+}

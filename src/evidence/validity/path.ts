@@ -6,10 +6,11 @@
  * that a genuine CA has signed. A forged certificate costs just one signature check for each genuine CA that it names as its issuer.
  */
 
-import { equalBytes } from '#base/bytes.js';
+import { remembering, rememberingEach } from '#base/caches/remember.js';
 import type { PosixSeconds } from '#base/calendar.js';
 import { unjudgedKey } from '../token/algorithms.js';
-import { allows, isSelfIssued, Usage, type ForeignCertificate } from './certificate.js';
+import { allows, bestAddress, isSelfIssued, Usage, type ForeignCertificate } from './certificate.js';
+import { addTo, certificatesNamed, type Layers } from './look-up.js';
 import { isWithin } from './names.js';
 import { satisfiesPolicies } from './policies.js';
 
@@ -17,68 +18,74 @@ import { satisfiesPolicies } from './policies.js';
 export type Path = readonly ForeignCertificate[];
 
 /** Why a path is not valid. `name` is the label of the certificate that is at fault, or missing. */
-export type PathFault = { readonly name: string } & (
-  | { readonly fault: 'noIssuer' | 'constraint' | 'purpose' }
-  | { readonly fault: 'expired' | 'notYetValid'; readonly at: PosixSeconds }
-  | { readonly fault: 'algorithm'; readonly algorithm: string }
-  | { readonly fault: 'criticalExtension'; readonly extension: string }
-);
+export type PathFault = { readonly name: string } &
+  /** `address`: where the certificate below says that the missing one is published. */
+  (
+    | { readonly fault: 'noIssuer'; readonly address: string | null }
+    | { readonly fault: 'untrustedRoot' | 'rootIsNoCa' }
+    | { readonly fault: 'constraint' | 'purpose' }
+    | { readonly fault: 'expired' | 'notYetValid'; readonly at: PosixSeconds }
+    | { readonly fault: 'algorithm'; readonly algorithm: string }
+    | { readonly fault: 'criticalExtension'; readonly extension: string }
+  );
 
 const MAX_PATH_LENGTH = 8;
 /** Even a mesh of genuine cross-certificates gives a TSA only a few paths. */
 const MAX_SEARCH_STEPS = 1_000;
+/** How many namesakes are tried only to word a refusal. Each may cost a signature check for each token. */
+export const MAX_EXPLAINED = 8;
 
 const isAuthority = (certificate: ForeignCertificate): boolean =>
   certificate.authority !== null && allows(certificate, Usage.keyCertSign);
 
-/** The certificates that lead to the roots by their signatures, whatever their dates and constraints. */
+const idsOf = rememberingEach(
+  (certificates: readonly ForeignCertificate[]) => new Set(certificates.map(({ id }) => id)),
+);
+
+/**
+ * The certificates that lead to the roots by their signatures, whatever their dates and constraints. A
+ * question costs only the certificates above the one that it is about, however many others are at hand.
+ */
 export class CertificateGraph {
   readonly #roots: ReadonlySet<string>;
-  readonly #all: readonly ForeignCertificate[];
-  readonly #certified = new Map<string, ForeignCertificate>();
-  readonly #issuers = new Map<string, ForeignCertificate[]>();
+  readonly #layers: Layers;
+  readonly #authoritiesNamed = remembering(
+    (name: string) => this.#findAuthorities(name),
+    (name) => name,
+    Infinity,
+  );
 
-  constructor(roots: readonly ForeignCertificate[], others: readonly ForeignCertificate[]) {
-    this.#roots = new Set(roots.map(({ id }) => id));
-    this.#all = [...new Map([...roots, ...others].map((one) => [one.id, one])).values()];
-    const byIssuer = new Map<string, ForeignCertificate[]>();
-    for (const one of this.#all) if (!this.#isRoot(one)) append(byIssuer, one.issuerName.key, one);
-    for (const root of roots) this.#certified.set(root.id, root);
-    // The loop also visits the certificates that it adds.
-    for (const issuer of this.#certified.values()) {
-      if (!this.#mayIssue(issuer)) continue;
-      for (const child of byIssuer.get(issuer.subjectName.key) ?? []) {
-        if (!child.isSignedBy(issuer.spki)) continue;
-        append(this.#issuers, child.id, issuer);
-        this.#certified.set(child.id, child);
-      }
-    }
+  /** @param layers include the roots */
+  constructor(roots: readonly ForeignCertificate[], layers: Layers) {
+    this.#roots = idsOf(roots);
+    this.#layers = layers;
   }
 
-  isCertified({ id }: ForeignCertificate): boolean {
-    return this.#certified.has(id);
+  isRoot({ id }: ForeignCertificate): boolean {
+    return this.#roots.has(id);
   }
 
-  /** The certified CAs that have signed this certificate. A root has none. */
-  issuersOf({ id }: ForeignCertificate): readonly ForeignCertificate[] {
-    return this.#issuers.get(id) ?? [];
+  /** The CAs that have signed this certificate, and that lead to a root. */
+  issuersOf(certificate: ForeignCertificate): readonly ForeignCertificate[] {
+    return this.#authoritiesNamed(certificate.issuerName.key).filter(
+      ({ id, spki }) => id !== certificate.id && certificate.isSignedBy(spki),
+    );
   }
 
-  certificatesOfKey(spki: Uint8Array): readonly ForeignCertificate[] {
-    return [...this.#certified.values()].filter((one) => equalBytes(one.spki, spki));
-  }
-
-  /** The shortest first. */
+  /** Each ends at the first root that it meets. The shortest come first. */
   pathsFrom(certificate: ForeignCertificate): readonly Path[] {
-    const paths: Path[] = [];
-    const open = [{ top: certificate, path: [certificate] }];
-    for (const { top, path } of open) {
-      if (this.#isRoot(top)) paths.push(path);
-      if (path.length === MAX_PATH_LENGTH || open.length > MAX_SEARCH_STEPS) continue;
-      for (const issuer of this.issuersOf(top))
-        if (!path.some(({ id }) => id === issuer.id)) open.push({ top: issuer, path: [...path, issuer] });
-    }
-    return paths;
+    const climbed = climb([certificate], (top) => (this.isRoot(top) ? [] : this.issuersOf(top)));
+    return climbed.filter((path) => this.isRoot(topOf(path)));
+  }
+
+  /**
+   * A file of roots often holds a whole chain. This continues a path through the roots that have issued its
+   * root, because they can revoke it. Only the reader's certificates take part, so no sender lengthens a path.
+   */
+  continuationsOf(path: Path): readonly Path[] {
+    return climb(path, (top) =>
+      isSelfIssued(top) ? [] : this.issuersOf(top).filter((issuer) => this.isRoot(issuer)),
+    );
   }
 
   /** Why a certificate has no path. Follows the names upwards, to tell the reader which certificate to add. */
@@ -86,31 +93,70 @@ export class CertificateGraph {
     let child = certificate;
     for (let length = 1; length < MAX_PATH_LENGTH; length++) {
       const { issuerName, subjectName, unjudgedScheme, isSignedBy } = child;
-      const named = this.#all.filter((one) => one.subjectName.key === issuerName.key && this.#mayIssue(one));
-      const issuer = named.find(({ spki }) => isSignedBy(spki));
+      const named = certificatesNamed(this.#layers, issuerName.key).slice(0, MAX_EXPLAINED);
+      const signers = named.filter(({ spki }) => isSignedBy(spki));
+      const issuer = signers.find((one) => this.#mayIssue(one));
+      if (issuer !== undefined && isSelfIssued(issuer))
+        return { fault: 'untrustedRoot', name: issuerName.label };
+      if (issuer !== undefined) {
+        child = issuer;
+        continue;
+      }
+      if (signers.some((one) => this.isRoot(one))) return { fault: 'rootIsNoCa', name: issuerName.label };
+      if (signers.length > 0 && isSelfIssued(child))
+        return { fault: 'untrustedRoot', name: issuerName.label };
+      if (signers.length > 0) return { fault: 'constraint', name: issuerName.label };
       const [algorithm] = named.flatMap(({ spki }) => unjudgedScheme ?? unjudgedKey(spki) ?? []);
-      if (issuer === undefined && algorithm !== undefined)
-        return { fault: 'algorithm', name: subjectName.label, algorithm };
-      if (issuer === undefined) break;
-      child = issuer;
-      if (isSelfIssued(issuer)) break;
+      if (algorithm !== undefined) return { fault: 'algorithm', name: subjectName.label, algorithm };
+      break;
     }
-    return { fault: 'noIssuer', name: child.issuerName.label };
+    return { fault: 'noIssuer', name: child.issuerName.label, address: bestAddress(child.issuerAddresses) };
   }
 
-  #isRoot({ id }: ForeignCertificate): boolean {
-    return this.#roots.has(id);
+  /** The CAs of this name that lead to a root. */
+  #findAuthorities(name: string): readonly ForeignCertificate[] {
+    const certified = new Set<ForeignCertificate>();
+    const byIssuer = new Map<string, ForeignCertificate[]>();
+    // Both loops also visit what they add. The first goes up by names, and the second down by signatures.
+    const names = new Set([name]);
+    for (const subject of names)
+      for (const one of certificatesNamed(this.#layers, subject)) {
+        if (!this.#mayIssue(one)) continue;
+        if (this.isRoot(one)) {
+          certified.add(one);
+        } else {
+          addTo(byIssuer, one.issuerName.key, one);
+          names.add(one.issuerName.key);
+        }
+      }
+    for (const issuer of certified)
+      for (const child of byIssuer.get(issuer.subjectName.key) ?? [])
+        if (child.isSignedBy(issuer.spki)) certified.add(child);
+    return [...certified].filter(({ subjectName }) => subjectName.key === name);
   }
 
   #mayIssue(certificate: ForeignCertificate): boolean {
-    return isAuthority(certificate) || (certificate.isVersion1 && this.#isRoot(certificate));
+    return isAuthority(certificate) || (certificate.isVersion1 && this.isRoot(certificate));
   }
 }
 
-function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
+const topOf = (path: Path): ForeignCertificate => path.at(-1) as ForeignCertificate;
+
+/** The paths that begin with `start`, and that `issuersOf` cannot lengthen. */
+function climb(
+  start: Path,
+  issuersOf: (top: ForeignCertificate) => readonly ForeignCertificate[],
+): readonly Path[] {
+  const ended: Path[] = [];
+  const open = [start];
+  for (const path of open) {
+    const mayGrow = path.length < MAX_PATH_LENGTH && open.length <= MAX_SEARCH_STEPS;
+    const issuers = mayGrow ? issuersOf(topOf(path)) : [];
+    const further = issuers.filter((issuer) => !path.some(({ id }) => id === issuer.id));
+    if (further.length === 0) ended.push(path);
+    for (const issuer of further) open.push([...path, issuer]);
+  }
+  return ended;
 }
 
 /** The dates, extensions and constraints of the root count too. @returns null if the path is valid at that time */

@@ -1,127 +1,219 @@
 /**
  * Sums up what a CA has said about one of its certificates, in all the CRLs and OCSP responses at hand.
  *
- * Invariant: only the key that signed the certificate, or an OCSP responder that this key has appointed, can revoke or clear it. A
- * revocation outweighs any data that shows the certificate as good, because a thief would present the last CRL from before the revocation.
- * Only a suspension (`certificateHold`) can end.
+ * Invariant: only the key that signed the certificate, or an OCSP responder that this key has appointed, can
+ * revoke or clear it. A revocation outweighs any data that shows the certificate as good, because a thief
+ * would present the last CRL from before the revocation. Only a suspension (`certificateHold`) can end.
  */
 
-import { contentKey } from '#base/caches/remember.js';
+import { constantContentKey, rememberingEach } from '#base/caches/remember.js';
 import type { PosixSeconds } from '#base/calendar.js';
 import { allows, isValidAt, Usage, type ForeignCertificate } from './certificate.js';
 import { isUnforgeableKey } from './keys.js';
+import {
+  certificatesNamed,
+  crlsOf,
+  isResponder,
+  respondersUnder,
+  responsesAbout,
+  type Layers,
+} from './look-up.js';
 import type { OcspResponse } from './ocsp.js';
 import { asIncomplete, isCompromise, isHold, type Revocation, type Status } from './status.js';
-import type { ValidationData } from './validation-data.js';
+import type { RevocationList, ValidationData } from './validation-data.js';
 
-const OCSP_SIGNING = '1.3.6.1.5.5.7.3.9';
 /** For how long a status without `nextUpdate` counts as current. Its issuer says that newer data can be had at any time. */
 const UNDATED_LIFE_S = 30 * 60;
+/** How far the clock of a CA or a TSA may be ahead of the reader's. */
+export const CLOCK_SKEW_S = 5 * 60;
+
+/** A revocation in a list that cannot be verified. The CA may have written it, or anybody else. */
+export interface Claim extends Revocation {
+  readonly certificate: ForeignCertificate;
+  readonly list: RevocationList;
+}
 
 export interface RevocationState {
   /** The earliest first, without the holds that have ended. */
   readonly revocations: readonly Revocation[];
   /** The statuses that would show any revocation, with or without one. */
   readonly reports: readonly Status[];
+  readonly claims: readonly Claim[];
 }
 
-export const currentUntil = ({ thisUpdate, nextUpdate }: Status): PosixSeconds =>
+export const NO_STATE: RevocationState = { revocations: [], reports: [], claims: [] };
+
+type Dated = Pick<Status, 'thisUpdate' | 'nextUpdate'>;
+
+export const currentUntil = ({ thisUpdate, nextUpdate }: Dated): PosixSeconds =>
   nextUpdate ?? thisUpdate + UNDATED_LIFE_S;
 
-/**
- * Whether any of this data lists a revocation of the unit that would count against a token of that time. Nothing is verified, so anybody may
- * have written that.
- */
-export const isClaimedRevoked = (
-  unit: ForeignCertificate,
-  signedAt: PosixSeconds,
-  data: ValidationData,
-): boolean =>
-  [...data.crls, ...data.responses]
-    .flatMap((item) => item.claimsAbout(unit))
-    .some((revocation) => isCompromise(revocation) || revocation.at <= signedAt);
+export const isIssuedBy = ({ thisUpdate }: Dated, now: PosixSeconds): boolean =>
+  thisUpdate <= now + CLOCK_SKEW_S;
 
 /**
- * The CAs that have signed this certificate, as far as that can be told without any root. One for each key. Only that key is proven, so a
- * key usage that a sender has written beside it restricts nothing.
+ * Whether a list still spoke for its CA at `at`. It may be older than the token that it clears. Demanding a
+ * younger list would stop no thief, because he can write an earlier date.
  */
-export function findIssuers(
-  certificate: ForeignCertificate,
-  data: ValidationData,
-): readonly ForeignCertificate[] {
-  const carried = data.responses.flatMap(({ certificates }) => certificates);
-  const issuers = [...data.certificates, ...carried].filter(
-    ({ subjectName, spki }) =>
-      subjectName.key === certificate.issuerName.key &&
-      isUnforgeableKey(spki) &&
-      certificate.isSignedBy(spki),
-  );
-  const byKey = new Map(issuers.map((issuer) => [contentKey(issuer.spki), issuer]));
-  return [...byKey.values()].map((issuer) => ({ ...issuer, usage: issuer.usage | Usage.cRLSign }));
-}
+export const isCurrent = (list: Dated, at: PosixSeconds, now: PosixSeconds): boolean =>
+  isIssuedBy(list, now) && at <= currentUntil(list);
 
-/** @param issuer has signed the certificate, and either leads to a root or comes from `findIssuers` */
+const oneForEachKey = (certificates: readonly ForeignCertificate[]): readonly ForeignCertificate[] => [
+  ...new Map(certificates.map((one) => [constantContentKey(one.spki), one])).values(),
+];
+
+/** A sender can bring many namesakes of a CA, so their keys are tried once, and not for each document. */
+const issuersIn = rememberingEach((data: ValidationData) =>
+  rememberingEach((certificate: ForeignCertificate) =>
+    oneForEachKey(certificatesNamed([data], certificate.issuerName.key))
+      .filter(({ spki }) => isUnforgeableKey(spki) && certificate.isSignedBy(spki))
+      .map((issuer) => ({ ...issuer, usage: issuer.usage | Usage.cRLSign })),
+  ),
+);
+
+/**
+ * The CAs that have signed this certificate, as far as that can be told without any root. One for each key.
+ * Only that key is proven, so a key usage that a sender has written beside it restricts nothing.
+ */
+export const findIssuers = (certificate: ForeignCertificate, layers: Layers): readonly ForeignCertificate[] =>
+  oneForEachKey(layers.flatMap((data) => issuersIn(data)(certificate)));
+
+/** @param issuers have signed the certificate, and either lead to a root or come from `findIssuers` */
 export function revocationStateOf(
   certificate: ForeignCertificate,
-  issuer: ForeignCertificate,
-  data: ValidationData,
+  issuers: readonly ForeignCertificate[],
+  layers: Layers,
 ): RevocationState {
-  const delegated = data.responses.flatMap((response) =>
-    statusesByResponder(response, certificate, issuer, data),
-  );
-  return sumUp(certificate, [...statusesByIssuer(certificate, issuer, data), ...delegated]);
+  const verified = issuers.flatMap((issuer) => {
+    const direct = readByIssuer(certificate, issuer, layers);
+    return [...direct, ...readByResponders(certificate, issuer, layers, direct)];
+  });
+  const statuses = verified.flatMap((reading) => reading.statuses);
+  const verifiedLists = new Set(verified.map(({ list }) => list.id));
+  const claims = listsAbout(certificate, layers)
+    .filter(({ id }) => !verifiedLists.has(id))
+    .flatMap((list) => {
+      const claimed = revocationsInForce(certificate, list.claimsAbout(certificate), statuses);
+      return claimed.map((revocation) => ({ ...revocation, certificate, list }));
+    });
+  return { ...sumUp(certificate, statuses), claims };
 }
 
-function sumUp({ notBefore, notAfter }: ForeignCertificate, statuses: readonly Status[]): RevocationState {
-  // A CA drops a certificate from its CRL once the certificate has ended.
-  const reports = statuses.filter(({ isComplete, thisUpdate }) => isComplete && thisUpdate <= notAfter);
-  const hasEnded = ({ revocation, thisUpdate }: Status): boolean =>
-    revocation !== null &&
-    isHold(revocation) &&
-    reports.some((later) => later.thisUpdate > Math.max(thisUpdate, notBefore) && later.revocation === null);
-  const revocations = statuses.filter((one) => !hasEnded(one)).flatMap(({ revocation }) => revocation ?? []);
-  return { revocations: revocations.sort((a, b) => a.at - b.at), reports };
+const listsAbout = (
+  { issuerName, serial }: ForeignCertificate,
+  layers: Layers,
+): readonly RevocationList[] => [...crlsOf(layers, issuerName.key), ...responsesAbout(layers, serial)];
+
+function sumUp(
+  certificate: ForeignCertificate,
+  statuses: readonly Status[],
+): Omit<RevocationState, 'claims'> {
+  return {
+    revocations: revocationsInForce(certificate, statuses, statuses).toSorted((a, b) => a.at - b.at),
+    // A CA may drop a certificate from its CRL once the certificate has ended.
+    reports: statuses.filter(
+      ({ isComplete, thisUpdate }) => isComplete && thisUpdate <= certificate.notAfter,
+    ),
+  };
 }
 
-function statusesByIssuer(
+/**
+ * Leaves out the holds that a later list omits. That list may be from after the certificate's end, or else
+ * the CRL of one day would suspend an ended certificate for ever.
+ */
+function revocationsInForce(
+  { notBefore }: ForeignCertificate,
+  listing: readonly Status[],
+  verified: readonly Status[],
+): readonly Revocation[] {
+  const isOmittedAfter = (time: PosixSeconds): boolean =>
+    verified.some((later) => later.isComplete && later.revocation === null && later.thisUpdate > time);
+  return listing.flatMap(({ revocation, thisUpdate }) => {
+    if (revocation === null) return [];
+    return isHold(revocation) && isOmittedAfter(Math.max(thisUpdate, notBefore)) ? [] : [revocation];
+  });
+}
+
+/** What a list whose signature has been verified says about one certificate. */
+interface Reading {
+  readonly list: RevocationList;
+  readonly statuses: readonly Status[];
+}
+
+function readByIssuer(
   certificate: ForeignCertificate,
   issuer: ForeignCertificate,
-  { crls, responses }: ValidationData,
-): readonly Status[] {
-  const listed = crls
-    .filter((crl) => crl.issuerName.key === certificate.issuerName.key && crl.isSignedBy(issuer.spki))
-    .map((crl) => crl.statusOf(certificate))
-    .map((status) => (allows(issuer, Usage.cRLSign) ? status : asIncomplete(status)));
-  const answered = responses.flatMap((response) => {
-    const statuses = response.statusesOf(certificate, issuer);
-    return statuses.length > 0 && response.isSignedBy(issuer.spki) ? statuses : [];
-  });
-  return [...listed, ...answered];
+  layers: Layers,
+): readonly Reading[] {
+  const statusesIn = (list: RevocationList): readonly Status[] => {
+    if ('producedAt' in list) return list.statusesOf(certificate, issuer);
+    const status = list.statusOf(certificate);
+    return [allows(issuer, Usage.cRLSign) ? status : asIncomplete(status)];
+  };
+  return listsAbout(certificate, layers)
+    .filter((list) => list.isSignedBy(issuer.spki))
+    .map((list) => ({ list, statuses: statusesIn(list) }));
 }
 
-/** RFC 6960 §4.2.2.2. A responder whose own revocation state is unknown, or that was retired after it answered, can revoke, but clears nothing. */
-function statusesByResponder(
+/** RFC 6960 §4.2.2.2. @param direct what the CA has signed itself */
+function readByResponders(
+  certificate: ForeignCertificate,
+  issuer: ForeignCertificate,
+  layers: Layers,
+  direct: readonly Reading[],
+): readonly Reading[] {
+  const ofCrls = direct.filter(({ list }) => !('producedAt' in list)).flatMap(({ statuses }) => statuses);
+  /** Nobody guards the key of a responder after its end, so its "revoked" yields to a CRL from after then. */
+  const isOverruled = ({ notAfter }: ForeignCertificate): boolean =>
+    ofCrls.some(
+      (crl) => crl.isComplete && crl.thisUpdate > notAfter && isValidAt(certificate, crl.thisUpdate),
+    );
+  return responsesAbout(layers, certificate.serial).flatMap((list) => {
+    const all = list.statusesOf(certificate, issuer);
+    const responders = all.length === 0 ? [] : findResponders(list, issuer, layers);
+    return responders.map((responder) => {
+      const statuses = all.filter(({ revocation }) => revocation === null || !isOverruled(responder));
+      return { list, statuses: limitTo(responder, statuses, list.producedAt, issuer, layers) };
+    });
+  });
+}
+
+/** The responders that the CA has appointed, and that have signed the response. */
+function findResponders(
   response: OcspResponse,
-  certificate: ForeignCertificate,
   issuer: ForeignCertificate,
-  data: ValidationData,
+  layers: Layers,
+): readonly ForeignCertificate[] {
+  const hasSigned = (one: ForeignCertificate): boolean =>
+    isResponder(one) &&
+    one.issuerName.key === issuer.subjectName.key &&
+    one.unknownCritical === null &&
+    isValidAt(one, response.producedAt) &&
+    one.isSignedBy(issuer.spki) &&
+    response.isSignedBy(one.spki);
+  const carried = response.certificates.filter(hasSigned);
+  return carried.length > 0 ? carried : respondersUnder(layers, issuer.subjectName.key).filter(hasSigned);
+}
+
+/**
+ * A responder clears no time after its own end. One whose own state is unknown, or that was retired after it
+ * answered, can revoke, but clears nothing.
+ */
+function limitTo(
+  responder: ForeignCertificate,
+  statuses: readonly Status[],
+  producedAt: PosixSeconds,
+  issuer: ForeignCertificate,
+  layers: Layers,
 ): readonly Status[] {
-  const statuses = response.statusesOf(certificate, issuer);
-  if (statuses.length === 0) return [];
-  const { producedAt } = response;
-  const responders = [...response.certificates, ...data.certificates].filter(
-    (one) =>
-      one.purposes?.includes(OCSP_SIGNING) === true &&
-      one.issuerName.key === certificate.issuerName.key &&
-      one.unknownCritical === null &&
-      isValidAt(one, producedAt) &&
-      one.isSignedBy(issuer.spki) &&
-      response.isSignedBy(one.spki),
-  );
-  return responders.flatMap((responder) => {
-    const { revocations, reports } = sumUp(responder, statusesByIssuer(responder, issuer, data));
-    if (revocations.some((one) => isCompromise(one) || one.at <= producedAt)) return [];
-    const isCleared = responder.needsNoCheck || reports.some((report) => currentUntil(report) >= producedAt);
-    return isCleared && revocations.length === 0 ? statuses : statuses.map(asIncomplete);
-  });
+  const own = readByIssuer(responder, issuer, layers).flatMap((reading) => reading.statuses);
+  const { revocations, reports } = sumUp(responder, own);
+  if (revocations.some((one) => isCompromise(one) || one.at <= producedAt)) return [];
+  const isCleared = responder.needsNoCheck || reports.some((report) => currentUntil(report) >= producedAt);
+  const mayClear = isCleared && revocations.length === 0;
+  return statuses.map((status) => ({
+    ...status,
+    nextUpdate: Math.min(currentUntil(status), responder.notAfter),
+    isComplete: status.isComplete && mayClear && status.thisUpdate <= responder.notAfter,
+  }));
 }

@@ -1,6 +1,7 @@
 /**
- * Validates a time-stamp token under the reader's roots: its path, the key usage of RFC 3161 §2.3, and revocation by RFC 3161 §4. This says
- * who made the token, and nothing about that TSA's clock.
+ * Collects the facts about the certificates behind a time-stamp token: its paths to the reader's roots, with
+ * the key usage of RFC 3161 §2.3, and what the CAs have said about each certificate. ./stamp-validity.ts and
+ * ./registered-key.ts decide what follows from these facts.
  */
 
 import { rememberingEach } from '#base/caches/remember.js';
@@ -8,37 +9,46 @@ import type { PosixSeconds } from '#base/calendar.js';
 import { oids } from '#base/oids.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 import { isSignedByUnit } from '../token/signed-by.js';
-import { allows, isSelfIssued, Usage, type ForeignCertificate } from './certificate.js';
-import { CertificateGraph, endOf, findDateFault, findPathFault, type Path, type PathFault } from './path.js';
-import { currentUntil, findIssuers, revocationStateOf, type RevocationState } from './revocation.js';
-import { firstLasting, isCompromise, type Revocation, type Status } from './status.js';
-import { joinData, NO_DATA, type ValidationData } from './validation-data.js';
+import { allows, ANY_PURPOSE, isSelfIssued, Usage, type ForeignCertificate } from './certificate.js';
+import { certificatesNamedBy, certificatesOfKey, type Layers } from './look-up.js';
+import { CertificateGraph, findPathFault, MAX_EXPLAINED, type Path, type PathFault } from './path.js';
+import { findIssuers, NO_STATE, revocationStateOf, type RevocationState } from './revocation.js';
+import { isCompromise, type Revocation } from './status.js';
+import { distinct, NO_DATA, type ValidationData } from './validation-data.js';
 
-export interface RevokedCertificate extends Revocation {
-  /** The label of its subject. */
-  readonly name: string;
+/** One certificate of a path. Its revocations include the compromises in other certificates of its key. */
+export interface Link extends RevocationState {
+  readonly certificate: ForeignCertificate;
+  /** The stamp is valid only if a list clears this certificate. */
+  readonly needsClearing: boolean;
+  /** Whether the certificate of its CA is at hand, without which no list can be verified. */
+  readonly hasIssuer: boolean;
+  /** The certificates whose lists say something about this link. */
+  readonly listed: readonly ForeignCertificate[];
 }
 
-export type StampValidity =
-  /** `until`: when the first certificate of the path ends. `coveredAt`: the covering stamps with which the token is valid. */
-  | { readonly is: 'valid'; readonly until: PosixSeconds; readonly coveredAt: readonly PosixSeconds[] }
-  /** No certificate at hand is the signer's. */
-  | { readonly is: 'noCertificate' }
-  | { readonly is: 'future' }
-  /** No path to a root was valid at the token's own time. */
-  | { readonly is: 'untrusted'; readonly fault: PathFault }
-  | { readonly is: 'revoked'; readonly revoked: RevokedCertificate; readonly isOfTsa: boolean }
-  | { readonly is: 'expired'; readonly name: string; readonly at: PosixSeconds }
-  /** `askAgainAt`: the data is current, but older than the token, and its CA has promised newer data by then. */
-  | { readonly is: 'unknown'; readonly name: string; readonly askAgainAt: PosixSeconds | null };
+export interface PathFacts {
+  /** It was valid for time-stamping at the token's time. */
+  readonly path: Path;
+  /** One for each certificate of the path, and then for each of the reader's roots above its root. */
+  readonly links: readonly Link[];
+}
 
-/** How far the clock of a CA or a TSA may be ahead of the reader's. */
-const CLOCK_SKEW_S = 5 * 60;
-const ANY_PURPOSE = '2.5.29.37.0';
+export interface StampFacts {
+  /** The certificates whose key has signed the token. If any of them has a valid path, only those. */
+  readonly signers: readonly ForeignCertificate[];
+  readonly paths: readonly PathFacts[];
+  /** Why no signer has a valid path; null if one has, or if there is no signer. */
+  readonly fault: PathFault | null;
+}
 
-/** The certificates that the token names, and whose key has signed it. */
-export const findSigners = (token: TimeStampToken, data: ValidationData): readonly ForeignCertificate[] =>
-  data.certificates.filter((certificate) => isSignedByUnit(token, certificate));
+/** A certificate of a key that a TAA has registered. */
+export interface KeyCertificate extends RevocationState {
+  readonly certificate: ForeignCertificate;
+  readonly isRegistered: boolean;
+  /** It has a path that was valid for time-stamping at the token's time. */
+  readonly hasPath: boolean;
+}
 
 const isForTimeStamping = (signer: ForeignCertificate): boolean =>
   signer.arePurposesCritical &&
@@ -56,173 +66,164 @@ export function findSignerFault(path: Path, at: PosixSeconds): PathFault | null 
   return unfit === undefined ? findPathFault(path, at) : { fault: 'purpose', name: unfit.subjectName.label };
 }
 
-/** Whether this status rules out a revocation up to `at` that would touch what was signed at `signedAt`. */
-export const isCurrent = (
-  report: Status,
-  signedAt: PosixSeconds,
-  at: PosixSeconds,
-  now: PosixSeconds,
-): boolean =>
-  signedAt <= report.thisUpdate && report.thisUpdate <= now + CLOCK_SKEW_S && at <= currentUntil(report);
+/** Whether the path lets its first certificate appoint a TSA at that time. */
+const isPathOfCa = (path: Path, at: PosixSeconds): boolean =>
+  path[0]?.authority !== null && path.every(mayAppointTsa) && findPathFault(path, at) === null;
 
-/** When a token is shown to have existed, and whether only the reader's possession shows that. */
-interface Sighting {
-  readonly at: PosixSeconds;
-  readonly isNow: boolean;
-}
+const isPathOfUnit = (path: Path, at: PosixSeconds): boolean => findSignerFault(path, at) === null;
 
-/** If no path is valid at any time, the first cause in this order is named. */
-const byPrecedence: readonly StampValidity['is'][] = ['revoked', 'unknown', 'expired'];
+/** CAs often withdraw the certificate of another CA without a reason, and then no key was stolen. */
+const isStatedCompromise = (revocation: Revocation): boolean =>
+  isCompromise(revocation) && revocation.reason !== null;
+
+const asData = rememberingEach((certificates: readonly ForeignCertificate[]): ValidationData => ({
+  ...NO_DATA,
+  certificates,
+}));
 
 export class StampValidator {
+  readonly #roots: readonly ForeignCertificate[];
+  readonly #given: Layers;
   /** With the roots. */
-  readonly data: ValidationData;
+  readonly #layers: Layers;
   readonly #graph: CertificateGraph;
   /** Each token of a TSA asks about the same certificates. */
   readonly #revocationUnder = rememberingEach((issuer: ForeignCertificate) =>
-    rememberingEach((certificate: ForeignCertificate) => revocationStateOf(certificate, issuer, this.data)),
+    rememberingEach((certificate: ForeignCertificate) =>
+      revocationStateOf(certificate, [issuer], this.#layers),
+    ),
   );
 
-  constructor(roots: readonly ForeignCertificate[], data: ValidationData) {
-    this.data = joinData({ ...NO_DATA, certificates: roots }, data);
-    this.#graph = new CertificateGraph(roots, data.certificates);
+  constructor(roots: readonly ForeignCertificate[], ...layers: Layers) {
+    this.#roots = roots;
+    this.#given = layers;
+    this.#layers = [asData(roots), ...layers];
+    this.#graph = new CertificateGraph(roots, this.#layers);
   }
 
-  /** @param coveredAt the times of the later stamps that cover this one, and that are good themselves */
-  validate(token: TimeStampToken, coveredAt: readonly PosixSeconds[], now: PosixSeconds): StampValidity {
-    const signers = findSigners(token, this.data);
-    if (signers.length === 0) return { is: 'noCertificate' };
-    const paths = this.findPaths(signers, token.seconds);
-    if ('fault' in paths) return { is: 'untrusted', fault: paths };
-    if (token.seconds > now + CLOCK_SKEW_S) return { is: 'future' };
-    const sightings = [{ at: now, isNow: true }, ...coveredAt.map((at) => ({ at, isNow: false }))];
-    const results = paths.flatMap((path) =>
-      sightings.map((seen) => this.#validateAt(path, token, seen, now)),
-    );
-    const valid = results.filter((result) => result.is === 'valid');
+  /** The same validator with further data. */
+  readonly adding = rememberingEach(
+    (data: ValidationData): StampValidator => new StampValidator(this.#roots, ...this.#given, data),
+  );
+
+  /** @param certificate is known to be genuine. Anybody can issue himself a certificate for a TSA's key, and revoke that. */
+  readonly revocationStateOf = rememberingEach((certificate: ForeignCertificate): RevocationState =>
+    revocationStateOf(certificate, this.issuersOf(certificate), this.#layers),
+  );
+
+  examine(token: TimeStampToken): StampFacts {
+    const named = certificatesNamedBy(this.#layers, token);
+    const hasSigned = (certificate: ForeignCertificate): boolean => isSignedByUnit(token, certificate);
+    // The paths come first, so that a sender's namesakes cost no check of the token's signature.
+    const candidates = named
+      .flatMap((certificate) => this.#graph.pathsFrom(certificate))
+      .filter(([signer]) => hasSigned(signer as ForeignCertificate));
+    const valid = candidates.filter((path) => isPathOfUnit(path, token.seconds));
+    const signersOf = (paths: readonly Path[]) => distinct(paths.flatMap((path) => path.slice(0, 1)));
     if (valid.length > 0) {
-      const until = Math.max(...valid.map((result) => result.until));
-      return { is: 'valid', until, coveredAt: [...new Set(valid.flatMap((result) => result.coveredAt))] };
+      const paths = valid.flatMap((path) => this.#examinePath(path, token.seconds));
+      return { signers: signersOf(valid), paths, fault: null };
     }
-    return results.sort(
-      (a, b) => byPrecedence.indexOf(a.is) - byPrecedence.indexOf(b.is),
-    )[0] as StampValidity;
-  }
-
-  /** @param signers at least one @returns the paths that were valid at that time, or why there is none */
-  findPaths(signers: readonly ForeignCertificate[], at: PosixSeconds): readonly Path[] | PathFault {
-    const paths = signers.flatMap((signer) => this.#graph.pathsFrom(signer));
-    const faults = paths.map((path) => findSignerFault(path, at));
-    const valid = paths.filter((_path, i) => faults[i] === null);
-    if (valid.length > 0) return valid;
-    return faults[0] ?? this.#graph.explainMissingPath(signers[0] as ForeignCertificate);
+    const [first] = candidates;
+    if (first !== undefined)
+      return { signers: signersOf(candidates), paths: [], fault: findSignerFault(first, token.seconds) };
+    const signers = named.slice(0, MAX_EXPLAINED).filter(hasSigned);
+    const [signer] = signers;
+    return {
+      signers,
+      paths: [],
+      fault: signer === undefined ? null : this.#graph.explainMissingPath(signer),
+    };
   }
 
   /**
-   * The revocation that counts against a token of this path. A TSA that merely gave up its certificate keeps its earlier tokens. After any
-   * other revocation, only a token that is shown to have existed before it remains.
-   * @param existedAt the time of a good stamp that covers the token
+   * The registered certificates of a key, and the others for time-stamping that have a valid path, or that
+   * the same CA has issued.
    */
-  findRevoked(path: Path, signedAt: PosixSeconds, existedAt: PosixSeconds | null): RevokedCertificate | null {
-    for (const [height, certificate] of path.entries()) {
-      const counts = (revocation: Revocation): boolean =>
-        revocation.at <= (height === 0 && !isCompromise(revocation) ? signedAt : (existedAt ?? Infinity));
-      const own = this.#revocationStateIn(path, height)?.revocations ?? [];
-      const found = firstLasting([...own, ...this.#compromisesOfKey(path, height)].filter(counts));
-      if (found !== undefined) return { ...found, name: certificate.subjectName.label };
-    }
-    return null;
+  examineKey(registered: readonly ForeignCertificate[], at: PosixSeconds): readonly KeyCertificate[] {
+    const isOfSameCa = (other: ForeignCertificate): boolean =>
+      other.purposes?.includes(oids.timeStamping) === true &&
+      registered.some((one) => this.issuersOf(one).some(({ spki }) => other.isSignedBy(spki)));
+    const others = registered.flatMap(({ spki }) => certificatesOfKey(this.#layers, spki));
+    return distinct([...registered, ...others]).flatMap((certificate) => {
+      const isRegistered = registered.some(({ id }) => id === certificate.id);
+      const hasPath = this.#hasSoundPath(certificate, (path) => isPathOfUnit(path, at));
+      if (!isRegistered && !hasPath && !isOfSameCa(certificate)) return [];
+      return [{ ...this.revocationStateOf(certificate), certificate, isRegistered, hasPath }];
+    });
   }
 
-  /**
-   * The first certificate of the path that nothing clears up to `at`. The data about a CA may be older than the token, because a root
-   * issues its CRL only about once a year.
-   */
-  findUncleared(
-    path: Path,
-    signedAt: PosixSeconds,
-    at: PosixSeconds,
-    now: PosixSeconds,
-  ): StampValidity | null {
-    for (const [height, { subjectName }] of path.entries()) {
-      const reports = this.#revocationStateIn(path, height)?.reports;
-      const since = height === 0 ? signedAt : -Infinity;
-      if (reports === undefined || reports.some((report) => isCurrent(report, since, at, now))) continue;
-      const promises = reports.filter((report) => isCurrent(report, -Infinity, now, now)).map(currentUntil);
-      const askAgainAt = promises.length === 0 ? null : Math.min(...promises);
-      return { is: 'unknown', name: subjectName.label, askAgainAt };
-    }
-    return null;
-  }
-
-  /** The certificates whose CRLs a verdict about the token needs. Each leads to a root, so no stranger has chosen its addresses. */
-  certificatesToClear(token: TimeStampToken): readonly ForeignCertificate[] {
-    const signers = findSigners(token, this.data);
-    const paths = signers.length === 0 ? [] : this.findPaths(signers, token.seconds);
-    if ('fault' in paths) return [];
-    return [...new Set(paths.flatMap((path) => path.slice(0, Math.max(1, path.length - 1))))];
-  }
-
-  /** Whether the certificate leads to a root by its signatures, whatever its dates. */
-  isCertified(certificate: ForeignCertificate): boolean {
-    return this.#graph.isCertified(certificate);
-  }
-
-  /** Unlike `isCertified`, this is false for a root. */
-  hasCertifiedIssuer(certificate: ForeignCertificate): boolean {
-    return this.#graph.issuersOf(certificate).length > 0;
+  /** The CAs under the roots that have signed the certificate. */
+  certifiedIssuersOf(certificate: ForeignCertificate): readonly ForeignCertificate[] {
+    return this.#graph.issuersOf(certificate);
   }
 
   /** The CAs that have signed the certificate: those under a root, or else those whose key no forger can have made. */
   issuersOf(certificate: ForeignCertificate): readonly ForeignCertificate[] {
     const certified = this.#graph.issuersOf(certificate);
-    return certified.length > 0 ? certified : findIssuers(certificate, this.data);
+    return certified.length > 0 ? certified : findIssuers(certificate, this.#layers);
   }
 
-  /** @param certificate is known to be genuine. Anybody can issue himself a certificate for a TSA's key, and revoke that. */
-  revocationStateOf(certificate: ForeignCertificate): RevocationState {
-    const states = this.issuersOf(certificate).map((issuer) =>
-      revocationStateOf(certificate, issuer, this.data),
-    );
+  #examinePath(path: Path, at: PosixSeconds): readonly PathFacts[] {
+    return this.#graph.continuationsOf(path).map((chain) => ({
+      path,
+      links: chain.map((certificate, height) =>
+        this.#examineLink(certificate, chain[height + 1], height === 0, at),
+      ),
+    }));
+  }
+
+  #examineLink(
+    certificate: ForeignCertificate,
+    issuer: ForeignCertificate | undefined,
+    isUnit: boolean,
+    at: PosixSeconds,
+  ): Link {
+    // Nobody can revoke the last root. But a TSA's own certificate still has a CA, unless it is self-signed.
+    const hasCa = issuer !== undefined || (isUnit && !isSelfIssued(certificate));
+    let own = NO_STATE;
+    if (issuer !== undefined) own = this.#revocationUnder(issuer)(certificate);
+    else if (hasCa) own = this.revocationStateOf(certificate);
+    // A thief would bring the one certificate of a key that is not revoked.
+    const twins = this.#twinsOf(certificate, isUnit, at);
+    const ofTwins = twins.map((twin) => this.revocationStateOf(twin));
+    const counts = isUnit ? isCompromise : isStatedCompromise;
+    const isTrustedAsItIs = this.#graph.isRoot(certificate) && !(isUnit && certificate.namesRevocationSource);
     return {
-      revocations: states.flatMap(({ revocations }) => revocations).sort((a, b) => a.at - b.at),
-      reports: states.flatMap(({ reports }) => reports),
+      certificate,
+      revocations: [...own.revocations, ...ofTwins.flatMap(({ revocations }) => revocations).filter(counts)],
+      claims: [...own.claims, ...ofTwins.flatMap(({ claims }) => claims).filter(counts)],
+      reports: own.reports,
+      needsClearing: hasCa && !isTrustedAsItIs && !certificate.isNeverListed,
+      hasIssuer: issuer !== undefined || (hasCa && this.issuersOf(certificate).length > 0),
+      listed: hasCa ? [certificate, ...twins] : twins,
     };
   }
 
-  #validateAt(path: Path, { seconds }: TimeStampToken, seen: Sighting, now: PosixSeconds): StampValidity {
-    const revoked = this.findRevoked(path, seconds, seen.isNow ? null : seen.at);
-    if (revoked !== null)
-      return { is: 'revoked', revoked, isOfTsa: revoked.name === path[0]?.subjectName.label };
-    const ended = findDateFault(path, seen.at);
-    if (ended?.fault === 'expired') return { is: 'expired', name: ended.name, at: ended.at };
-    return (
-      this.findUncleared(path, seconds, seen.at, now) ?? {
-        is: 'valid',
-        until: endOf(path),
-        coveredAt: seen.isNow ? [] : [seen.at],
-      }
+  /**
+   * The other certificates of the same key that could serve a stamp of that time. Anybody can buy an e-mail
+   * certificate for a TSA's public key and cancel it, so no other certificate says anything about the key.
+   */
+  #twinsOf(
+    certificate: ForeignCertificate,
+    isUnit: boolean,
+    at: PosixSeconds,
+  ): readonly ForeignCertificate[] {
+    const isValid = (path: Path): boolean => (isUnit ? isPathOfUnit(path, at) : isPathOfCa(path, at));
+    return certificatesOfKey(this.#layers, certificate.spki).filter(
+      (twin) =>
+        twin.id !== certificate.id &&
+        this.#graph.issuersOf(twin).length > 0 &&
+        this.#hasSoundPath(twin, isValid),
     );
   }
 
-  /** Null for a root, which nobody can revoke. A TSA's own certificate among the roots still has a CA, unless it is self-signed. */
-  #revocationStateIn(path: Path, height: number): RevocationState | null {
-    const certificate = path[height] as ForeignCertificate;
-    const issuer = path[height + 1];
-    if (issuer !== undefined) return this.#revocationUnder(issuer)(certificate);
-    return height === 0 && !isSelfIssued(certificate) ? this.revocationStateOf(certificate) : null;
-  }
-
-  /**
-   * Those in the other certificates of the same key, because a thief would bring the one that is not revoked. For a CA the compromise must
-   * be stated, because CAs often withdraw a cross-certificate without a reason.
-   */
-  #compromisesOfKey(path: Path, height: number): readonly Revocation[] {
-    const certificate = path[height] as ForeignCertificate;
+  /** The thief of a CA's key could certify and revoke any key, so a path through a stolen CA is not sound. */
+  #hasSoundPath(certificate: ForeignCertificate, isValid: (path: Path) => boolean): boolean {
+    const isStolen = (ca: ForeignCertificate): boolean =>
+      this.revocationStateOf(ca).revocations.some(isStatedCompromise);
     return this.#graph
-      .certificatesOfKey(certificate.spki)
-      .filter(({ id }) => id !== certificate.id)
-      .flatMap((one) => this.revocationStateOf(one).revocations)
-      .filter((one) => isCompromise(one) && (height === 0 || one.reason !== null));
+      .pathsFrom(certificate)
+      .some((path) => isValid(path) && !path.slice(1, -1).some(isStolen));
   }
 }

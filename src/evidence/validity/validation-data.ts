@@ -10,6 +10,9 @@ export interface ValidationData {
   readonly responses: readonly OcspResponse[];
 }
 
+/** A CRL or an OCSP response. */
+export type RevocationList = Crl | OcspResponse;
+
 export const NO_DATA: ValidationData = { certificates: [], crls: [], responses: [] };
 
 export const countItems = ({ certificates, crls, responses }: ValidationData): number =>
@@ -17,6 +20,11 @@ export const countItems = ({ certificates, crls, responses }: ValidationData): n
 
 export const hasRevocationData = ({ crls, responses }: ValidationData): boolean =>
   crls.length + responses.length > 0;
+
+export const listsIn = ({ crls, responses }: ValidationData): readonly RevocationList[] => [
+  ...crls,
+  ...responses,
+];
 
 /** Sorts DER items by what they are, and leaves out whatever is none of the three. Never throws. */
 export function readValidationData(items: Iterable<Uint8Array>): ValidationData {
@@ -33,7 +41,7 @@ export function readValidationData(items: Iterable<Uint8Array>): ValidationData 
   return { certificates, crls, responses };
 }
 
-const distinct = <T extends { readonly id: string }>(items: readonly T[]): readonly T[] => [
+export const distinct = <T extends { readonly id: string }>(items: readonly T[]): readonly T[] => [
   ...new Map(items.map((item) => [item.id, item])).values(),
 ];
 

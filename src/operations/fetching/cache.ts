@@ -2,7 +2,8 @@
  * The user's cache of the files that `taactl check` downloads. The cache is not trusted: every file is verified again when it is read.
  *
  *   indexes/HASH                       the index of the address with this hash
- *   crls/HASH                          the CRL at the address with this hash
+ *   crls/HASH                          the CRL, OCSP response or issuer's certificate at the address with this hash
+ *   revocations/HASH                   the list that revokes the certificate with this hash
  *   FINGERPRINT/genesis
  *   FINGERPRINT/DEVICE.evidence
  *   FINGERPRINT/lists/DEVICE.HOUR.tokens
@@ -47,6 +48,7 @@ const digestOf = (bytes: Uint8Array): string => hexOf(sha256(bytes));
 export const places = {
   index: (address: string): string => join('indexes', digestOf(bytesOf(address))),
   crl: (address: string): string => join('crls', digestOf(bytesOf(address))),
+  revocation: (certificate: string): string => join('revocations', digestOf(bytesOf(certificate))),
   genesis: (fingerprint: string): string => join(fingerprint, 'genesis'),
   evidence: (fingerprint: string, device: string): string => join(fingerprint, `${device}.evidence`),
   list: (fingerprint: string, name: string): string => join(fingerprint, 'lists', name),

@@ -97,7 +97,7 @@ export class StampJudge {
   ): Promise<readonly Clocked[]> {
     const byTaas: Clocked[] = [];
     for (const finding of findings) byTaas.push(await this.#askTaas(finding));
-    return (await this.#options.certificates?.judge(byTaas, carriers)) ?? byTaas;
+    return (await this.#options.certificates?.judge(byTaas, carriers, name)) ?? byTaas;
   }
 
   /** A stamp that the judge cannot answer yet fails its document, because its answer may turn out to be No. */

@@ -5,7 +5,12 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import { isCovered } from '#evidence/answer/answer.js';
-import { chooseNextStep, type StepFacts } from '#evidence/answer/next-step.js';
+import {
+  chooseNextStep,
+  mostUrgentFirst,
+  type NextStep,
+  type StepFacts,
+} from '#evidence/answer/next-step.js';
 import { gravestFirst } from '#evidence/answer/rankings.js';
 import { applyRules } from '#evidence/moment/rules/rule.js';
 import { withoutProspects, type Reason } from '#evidence/reasons/reason.js';
@@ -178,10 +183,13 @@ export function concludeDocument(
   // A good stamp has made the signature good, so this stamp fails by its clock alone.
   const integrity =
     deciding.row.integrity === 'visibleSignature' && hasGoodStamp ? 'matches' : deciding.row.integrity;
-  const thefts = clocked.flatMap(({ clock }) =>
-    clock !== null && isCovered(clock.answer) ? warningsOfKey(clock) : [],
-  );
   const answer = chooseAnswer({ ...deciding.row, integrity });
+  // A stamp that is merely Valid says nothing against a document that has a Yes.
+  const ofKeys = clocked.flatMap(({ finding, clock }) =>
+    clock !== null && (isCovered(clock.answer) || answer === 'valid')
+      ? warningsOfKey(clock, isStamp(finding) ? finding.time : null)
+      : [],
+  );
   const reasons = [
     ...deciding.remarks,
     ...byTime.flatMap((other) => remarkOn(other, deciding)),
@@ -193,7 +201,7 @@ export function concludeDocument(
     ? distinctWarnings([
         ...byTime.flatMap(({ finding }) => warningsOfFinding(finding)),
         ...warnings,
-        ...thefts,
+        ...ofKeys,
       ])
     : [];
   return {
@@ -210,6 +218,7 @@ export function concludeDocument(
     taa,
     ...stepAfter(decidingStep(deciding, byTime, integrity), shownWarnings, now),
     validUntil: answer === 'valid' ? deciding.row.validUntil : null,
+    revocationKnownAt: deciding.row.revocationKnownAt,
     certificateEnds: byTime.at(-1)?.row.certificateEnds ?? null,
     rows: judged.map(({ row }) => row),
     warnings: shownWarnings,
@@ -237,10 +246,10 @@ function stepAfter(
   warnings: readonly Warning[],
   now: TaiNs | undefined,
 ): Pick<DocumentResult, 'next' | 'askAgainAt'> {
-  const next = chooseNextStep(facts, now);
+  const steps = [chooseNextStep(facts, now), ...warnings.flatMap((warning) => warning.next ?? [])];
   // No wait ends a sign of an edit. Any other step comes first, because a document without a date is not worth a person's time.
-  if (['none', 'wait', 'unaudited'].includes(next) && needsReview({ warnings }))
-    return { next: 'review', askAgainAt: null };
+  if (needsReview({ warnings })) steps.push('review');
+  const next = steps.sort(mostUrgentFirst)[0] as NextStep;
   return { next, askAgainAt: next === 'wait' ? (facts.askAgainAt ?? null) : null };
 }
 

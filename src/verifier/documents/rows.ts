@@ -93,8 +93,12 @@ export interface DocumentWarning {
     | 'visibleField'
     /** The key of a good stamp was reported stolen, or revoked as stolen. Only the token's record, or a later stamp, still proves its date. */
     | 'stolenKey'
-    /** A CRL or an OCSP response among the files lists the TSA's certificate, and cannot be verified without the certificate of its CA. */
-    | 'unverifiedRevocation';
+    /** A CRL or an OCSP response among the files lists the TSA's certificate, and cannot be verified, for example without the certificate of its CA. */
+    | 'unverifiedRevocation'
+    /** The CRL of an audited TSA was to be fetched, and could not be had. */
+    | 'revocationNotFetched';
+  /** Present if a revocation may be hidden, so that you must take this step before you rely on the document. */
+  readonly next?: 'review' | 'fetchEvidence';
   /** Clauses without a final stop. */
   readonly text: Bilingual;
 }
@@ -160,6 +164,8 @@ export interface CheckRow extends Explained {
   readonly validUntil?: TaiNs | null;
   /** A CRL or an OCSP response has shown whether the certificate of the token's signer was revoked. */
   readonly isRevocationJudged?: boolean;
+  /** The date of the oldest list on which a clean result rests. A later revocation would not be known. */
+  readonly revocationKnownAt?: TaiNs | null;
   readonly basis?: Basis | null;
   /** Since when the token is on record. */
   readonly recordedAt?: TaiNs | null;
@@ -217,6 +223,8 @@ export interface DocumentResult extends Required<Explained> {
   readonly askAgainAt: TaiNs | null;
   /** Null unless the answer is `valid`. */
   readonly validUntil: TaiNs | null;
+  /** A revocation after this date would not be known. Null unless a list has cleared the deciding stamp. */
+  readonly revocationKnownAt: TaiNs | null;
   /** Of the newest stamp. */
   readonly certificateEnds: TaiNs | null;
   readonly rows: readonly Required<CheckRow>[];

@@ -30,6 +30,7 @@ import {
   type RowAnswer,
 } from './rows.js';
 import { findFault, isStamp, isWithoutDocument, type FoundStamp, type StampFinding } from './stamp.js';
+import type { Warning } from './warnings.js';
 
 /** A `CheckRow` before it has its sentences. */
 export type JudgedRow = Omit<Required<CheckRow>, keyof Explained> & Outcome;
@@ -52,8 +53,10 @@ export type ClockVerdict = Partial<Omit<Verdict, 'answer'>> & {
   readonly isRevocationJudged?: true;
   /** Since when the CA holds the key to be compromised, if the token keeps its answer nevertheless. */
   readonly compromisedAt?: TaiNs;
-  /** The name of the TSA's certificate, if data that could not be verified lists it as revoked. */
-  readonly claimedRevoked?: string;
+  /** A revocation after this would not be known. */
+  readonly revocationKnownAt?: TaiNs;
+  /** Why a revocation may be hidden, although the token keeps its answer. */
+  readonly revocationWarnings?: readonly Warning[];
   readonly answer: NonNullable<CheckRow['clock']>;
   readonly reasons: readonly Reason[];
 };
@@ -182,6 +185,7 @@ export function makeRow(
     certificateEnds: certificateEnds === undefined ? null : taiFromDate(1000 * certificateEnds),
     validUntil: clock?.validUntil ?? null,
     isRevocationJudged: clock?.isRevocationJudged === true,
+    revocationKnownAt: clock?.revocationKnownAt ?? null,
     basis: clock?.basis ?? null,
     recordedAt: clock?.recordedAt ?? null,
     askAgainAt: clock?.askAgainAt ?? null,

@@ -12,8 +12,7 @@ import type { DocumentWarning } from './rows.js';
 import { findFault, isStamp, type BareSignature, type StampFinding } from './stamp.js';
 import type { ClockVerdict } from './stamp-row.js';
 
-export interface Warning {
-  readonly code: DocumentWarning['code'];
+export interface Warning extends Pick<DocumentWarning, 'code' | 'next'> {
   readonly reasons: readonly Reason[];
 }
 
@@ -33,17 +32,24 @@ export const isStampMismatch = ({ code }: Pick<Warning, 'code'>): boolean => cod
 export const stolenKey = (reportedAt: TaiNs): Warning =>
   warning('stolenKey', { code: 'STOLEN_KEY_MAY_BE_REFUSED', at: reportedAt }, { code: 'KEEP_PROOF_FILE' });
 
-/** For a token that keeps its Yes, although its key was reported stolen to a TAA, or is listed as revoked. */
-export function warningsOfKey(clock: ClockVerdict): readonly Warning[] {
-  const { theftReportedAt, compromisedAt, claimedRevoked, facts } = clock;
-  if (theftReportedAt !== undefined) return [stolenKey(theftReportedAt)];
-  if (claimedRevoked !== undefined) {
-    const cause: Reason = { code: 'CA_CERTIFICATE_MISSING', signer: claimedRevoked };
-    return [warning('unverifiedRevocation', cause, { code: 'CHECK_WITH_CA_FILES' })];
-  }
-  if (compromisedAt === undefined) return [];
-  const advice: readonly Reason[] = facts?.isRecorded === true ? [{ code: 'KEEP_PROOF_FILE' }] : [];
-  return [warning('stolenKey', { code: 'REVOKED_KEY_MAY_BE_REFUSED', at: compromisedAt }, ...advice)];
+/** For a token that keeps its answer, although its key was reported stolen to a TAA, or is or may be revoked. */
+export function warningsOfKey(clock: ClockVerdict, stampedAt: TaiNs | null): readonly Warning[] {
+  const { theftReportedAt, compromisedAt, revocationWarnings = [], facts } = clock;
+  const dated = [
+    ...(theftReportedAt === undefined
+      ? []
+      : [{ code: 'STOLEN_KEY_MAY_BE_REFUSED', at: theftReportedAt } as const]),
+    ...(compromisedAt === undefined
+      ? []
+      : [{ code: 'REVOKED_KEY_MAY_BE_REFUSED', at: compromisedAt } as const]),
+  ];
+  const [earliest, ...later] = dated.sort((a, b) => Number(a.at - b.at));
+  if (earliest === undefined) return revocationWarnings;
+  const reasons: Reason[] = [earliest];
+  if (stampedAt !== null && stampedAt > earliest.at) reasons.push({ code: 'STAMPED_AFTER_THEFT' });
+  reasons.push(...later);
+  if (theftReportedAt !== undefined || facts?.isRecorded === true) reasons.push({ code: 'KEEP_PROOF_FILE' });
+  return [warning('stolenKey', ...reasons), ...revocationWarnings];
 }
 
 /** @param stampedAt the time of the stamp on that revision */
@@ -87,9 +93,13 @@ export function warningsOfFinding(finding: StampFinding): readonly Warning[] {
   ];
 }
 
-/** The first of each kind. */
-export const distinctWarnings = (warnings: readonly Warning[]): readonly Warning[] =>
-  warnings.filter(({ code }, i) => warnings.findIndex((other) => other.code === code) === i);
+/** The first of each kind, but one with a step before one without. */
+export function distinctWarnings(warnings: readonly Warning[]): readonly Warning[] {
+  const withStepFirst = [...warnings.filter(({ next }) => next !== undefined), ...warnings];
+  return warnings.filter(
+    (one, i) => withStepFirst.find(({ code }) => code === one.code) === one && warnings.indexOf(one) === i,
+  );
+}
 
 /** The warnings of a ZIP file, from those of the files in it that have no line of their own. Each names the first such file. */
 export function warningsOfContents(

@@ -78,6 +78,8 @@ export interface FileAnswer {
   readonly certificateEnds: string | null;
   /** Until when the answer `valid` holds, unless a later stamp renews the document. Null for any other answer. */
   readonly validUntil: string | null;
+  /** A revocation after this date would not be known. Null unless a CRL or an OCSP response has cleared the deciding stamp. */
+  readonly revocationKnownAt: string | null;
   /** The TAA whose evidence decides. `hash` is its fingerprint. */
   readonly taa: { readonly name: string; readonly hash: string } | null;
   /** The answer says nothing of what became known after this. */
@@ -145,7 +147,7 @@ export async function answerDocument(
   const isZip = folder.zips.size > 0;
   const withRole = new Set([...checked.map(({ file }) => file), ...folder.evidence]);
   return {
-    ...(answers[0] ?? toFileAnswer(await resultWithoutStamp(document))),
+    ...(answers[0] ?? toFileAnswer(resultWithoutStamp(document))),
     ...(isZip && sumUpZip(document, answers)),
     contents: isZip ? answers : [],
     skipped: [...folder.skipped]
@@ -185,6 +187,9 @@ function sumUpZip({ name, bytes }: SentDocument, answers: readonly FileAnswer[])
     certificateEnds: certificateEndsOfZip(name, answers),
     validUntil:
       gravest.validUntil && (answers.flatMap(({ validUntil }) => validUntil ?? []).sort()[0] ?? null),
+    revocationKnownAt:
+      gravest.revocationKnownAt &&
+      (answers.flatMap(({ revocationKnownAt }) => revocationKnownAt ?? []).sort()[0] ?? null),
     warnings: answers.flatMap(({ warnings }) => warnings),
   };
 }
@@ -215,6 +220,7 @@ export function toFileAnswer(result: DocumentResult): FileAnswer {
     tsa: result.tsa,
     certificateEnds: utcOrNull(result.certificateEnds),
     validUntil: utcOrNull(result.validUntil),
+    revocationKnownAt: utcOrNull(result.revocationKnownAt),
     taa: result.taa ? { ...result.taa } : null,
     knownAt: utcOrNull(dates.length === 0 ? null : dates.reduce(min)),
     warnings: result.warnings,

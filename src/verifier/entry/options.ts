@@ -15,8 +15,9 @@ export type ReadPublished = (
 ) => Promise<Response | Uint8Array | null> | Response | Uint8Array | null;
 
 /**
- * Fetches the CRL at an HTTP address, as `fetch` does. The address is from a certificate that leads to one of your roots. Return the
- * response, or the contents of the file. Throw if the server fails. Each check asks once for each address, so cache what you fetch.
+ * Fetches an HTTP address by GET, as `fetch` does. The address is that of a CRL, an OCSP request or the certificate of a CA, and comes from
+ * a certificate with a valid path to one of your roots. Return the response, or the contents of the file. Throw if the server fails.
+ * Each check asks once for each address, so cache what you fetch, and never replace a CRL by an older one.
  */
 export type FetchCrl = (
   address: string,

@@ -9,11 +9,10 @@ import { sha256 } from '#base/crypto.js';
 import { decodedText, MAX_TOKEN_BYTES } from '#evidence/token/envelope.js';
 import { isSignedData } from '#evidence/file-kinds.js';
 import { openFolder, type Folder } from '../documents/folder.js';
-import { StampJudge } from '../documents/judging.js';
 import { exceedsHexLimit } from '../documents/limits.js';
 import { isSkippedName, PROOF_EXTENSION, withoutExtension } from '../documents/names.js';
 import { outcomes } from '../documents/outcomes.js';
-import { wordResult } from '../documents/output/result-words.js';
+import { resultOfFile } from '../documents/output/file-result.js';
 import type { DocumentResult } from '../documents/rows.js';
 import { bytesSource, type DocumentFile } from '../documents/source.js';
 import type { SentDocument } from './document.js';
@@ -61,10 +60,5 @@ export const endingOfToken = (token: Uint8Array): string =>
     : '.tsr';
 
 /** For a file of which a check of the folder has nothing to say, such as a ZIP file that holds only system files. */
-export const resultWithoutStamp = async ({ name, bytes }: SentDocument): Promise<DocumentResult> =>
-  wordResult(
-    await new StampJudge(() => null).judgeDocument(name, {
-      findings: [outcomes.noStamp],
-      sha256: hexOf(sha256(bytes)),
-    }),
-  );
+export const resultWithoutStamp = ({ name, bytes }: SentDocument): DocumentResult =>
+  resultOfFile(name, outcomes.noStamp, hexOf(sha256(bytes)));

@@ -10,10 +10,10 @@ import type { EvidenceFileRefusal } from '#evidence/coverage/file.js';
 import { looksLikeCborMap, type EvidenceKind } from '#evidence/file-kinds.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { explainRefusal } from '#evidence/messages/render.js';
-import { joinData, NO_DATA } from '#evidence/validity/validation-data.js';
+import { joinData, NO_DATA, type ValidationData } from '#evidence/validity/validation-data.js';
 import { trustedTaa, type TrustedTaa } from '../documents/record.js';
 import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
-import { recogniseValidationData } from '../examination/validation-files.js';
+import { examineIfValidationData } from '../examination/validation-files.js';
 import { unarmoured } from '../examination/kinds.js';
 import {
   parseDate,
@@ -78,6 +78,8 @@ export class Verifier {
   readonly #demandsOutsideDate: boolean;
   readonly #maxListBytes: number;
   #certificates: CertificateOptions;
+  /** Joined to `#certificates` at the next check, so that adding a thousand files copies them once. */
+  readonly #addedData: ValidationData[] = [];
   /** Never asked itself. Each check asks a fork, which has the present time of that check. */
   readonly #pools: TaaPools;
   /** Of the TAAs that have `read`, by their fingerprints. */
@@ -129,10 +131,12 @@ export class Verifier {
    */
   addEvidence(file: Uint8Array): AddedFile {
     requireBytes({ file });
-    const data = looksLikeCborMap(file) ? null : recogniseValidationData(file, true);
-    if (data !== null) {
-      const validationData = joinData(this.#certificates.validationData ?? NO_DATA, data);
-      this.#certificates = { ...this.#certificates, validationData };
+    const examined = looksLikeCborMap(file) ? null : examineIfValidationData(file, true);
+    if (examined !== null && examined.fault?.code !== 'NO_VALIDATION_DATA') {
+      const { data, fault: reason } = examined;
+      if (reason !== null)
+        return { ok: false, code: 'EVIDENCE_UNREADABLE', message: explainRefusal({ reason }).en };
+      this.#addedData.push(data);
       return { ok: true, kind: 'validationData' };
     }
     const bytes = unarmoured(new Uint8Array(file), true);
@@ -209,6 +213,13 @@ export class Verifier {
   #contextAt(now: Date): DocumentContext {
     const present = parsePresent(now);
     const visit = new FolderVisit(this.#folders, present);
+    if (this.#addedData.length > 0) {
+      const validationData = joinData(
+        this.#certificates.validationData ?? NO_DATA,
+        ...this.#addedData.splice(0),
+      );
+      this.#certificates = { ...this.#certificates, validationData };
+    }
     return {
       pools: this.#pools.forkAt(present),
       visit,

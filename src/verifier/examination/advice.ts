@@ -170,7 +170,7 @@ function problemOfEvidence({ isPartlyUsed, isUnreadable }: RefusedEvidence): Fil
 function causeOfStep(document: DocumentResult, now: TaiNs): StepCause {
   const { answer, next, time, integrity, reasonCodes } = document;
   const has = (...codes: readonly ReasonCode[]): boolean => codes.some((code) => reasonCodes.includes(code));
-  if ((next === 'wait' || next === 'fetchEvidence') && has('ADD_CRL', 'ADD_CRL_AFTER')) return 'crl';
+  if ((next === 'wait' || next === 'fetchEvidence') && has('ADD_CRL')) return 'crl';
   if (answer === 'notShown' && has('NO_OUTSIDE_DATE', 'OUTSIDE_DATE_REFUSED')) return 'outsideDate';
   if (answer === 'noEvidence' && has('TSA_CERTIFICATE_MISSING')) return 'tsaCertificate';
   if (answer === 'noEvidence' && has('NO_TRUSTED_ROOT')) return 'otherRoot';

@@ -10,10 +10,10 @@ import type { Judge, JudgeHints } from '#evidence/answer/token-verdict.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
-import { joinData, NO_DATA } from '#evidence/validity/validation-data.js';
 import { checkFolder, type CheckedDocument, type CheckOptions } from '../documents/check.js';
 import { combineTaas, type TaaEvidence, type TokenEvidence } from '../documents/combine-taas.js';
 import { isAsked, type Folder } from '../documents/folder.js';
+import { resultOfFile } from '../documents/output/file-result.js';
 import {
   recordCheck,
   type CheckRecord,
@@ -58,20 +58,15 @@ export interface DocumentsExamination extends Pick<TokenEvidence, 'partsFor'> {
 /** @throws only what `onProgress` throws */
 export async function examineDocuments(request: DocumentsRequest): Promise<DocumentsExamination> {
   const { evidence, withLog = (_taa: TaaPool, files: FilesOfTaa): TaaEvidence => files } = request;
-  const { folder, renamed, unread, summaries, validationData, hasUnreadValidationData } = await sortFiles(
-    request.folder,
-    evidence,
-    request,
-  );
+  const { folder, renamed, unread, summaries, loose } = await sortFiles(request.folder, evidence, request);
   evidence.expect(() => (request.findTokens ?? tokensIn)(folder));
   const taas = evidence.pools.all.map((taa) => withLog(taa, evidence.of(taa)));
   const ofTaas = combineTaas(taas);
   const certificates = new CertificateJudge({
     roots: request.roots,
-    fetchCrl: request.fetchCrl,
-    validationData: joinData(request.validationData ?? NO_DATA, validationData),
-    namedData: request.validationData ?? NO_DATA,
-    hasUnreadValidationData,
+    revocationSource: request.revocationSource,
+    validationData: request.validationData,
+    loose,
     now: Number(posixNsFromTai(request.now, builtinLeapTable) / NS_PER_S),
     taas,
     isUnheard: (token) => request.isUnfetched?.([token], [], [token]) === true,
@@ -89,6 +84,8 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
       for (const { token } of document.stamps) tokens.add(hexOf(tokenHash(token)));
       yield document;
     }
+    for (const [file, outcome] of loose.unreadable)
+      yield { file, stamps: [], stampsOfZip: [], result: resultOfFile(file.name, outcome) };
   }
   const roles = (): FileRoles => {
     const refusedEvidence = new Map([...evidence.replaced, ...evidence.refused]);

@@ -17,18 +17,18 @@ import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import { evidenceKinds } from '#evidence/file-kinds.js';
 import { GenesisError } from '#evidence/genesis.js';
-import { hasRevocationData, joinData, type ValidationData } from '#evidence/validity/validation-data.js';
+import { hasRevocationData } from '#evidence/validity/validation-data.js';
 import type { CheckOptions } from '../documents/check.js';
 import { isAsked, type Folder } from '../documents/folder.js';
 import { recall } from '../documents/memory.js';
-import { isGenesisName, isPdfName, isTokenName, namesakeFinder } from '../documents/names.js';
+import { isGenesisName, isPdfName, isSkippedName, isTokenName, namesakeFinder } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { matchFolder, type Matches } from '../documents/matching/matches.js';
 import { hasPdfHeader } from '../documents/pdf/stamps.js';
 import { readBetween, withOpenFile, type DocumentFile } from '../documents/source.js';
 import type { FileEvidence } from './file-evidence.js';
 import { mayBeEvidence, recognise, type Recognised } from './kinds.js';
-import { isValidationName, readValidationFiles } from './validation-files.js';
+import { isValidationName, readValidationFiles, type ValidationFiles } from './validation-files.js';
 
 /** Enough for the beginning of a PEM block in UTF-16, after some empty lines. */
 const HEAD_BYTES = 128;
@@ -42,10 +42,8 @@ export interface SortedFiles {
   readonly unread: readonly DocumentFile[];
   /** What the evidence files among them cover. */
   readonly summaries: readonly EvidenceSummary[];
-  /** Of the loose certificates, CRLs and OCSP responses. */
-  readonly validationData: ValidationData;
-  /** These files exceed their limit together. */
-  readonly hasUnreadValidationData: boolean;
+  /** The loose certificates, CRLs and OCSP responses. */
+  readonly loose: ValidationFiles;
 }
 
 export interface SortOptions extends Pick<CheckOptions, 'onProgress'> {
@@ -72,14 +70,16 @@ export async function sortFiles(
 
   const claimed = claimedDocuments(folder, matches);
   const candidates = await filesThatMayBeEvidence(folder, matches);
-  const { found: loose, isIncomplete } = await readValidationFiles(
+  const loose = await readValidationFiles(
     mayBeValidationData(folder, candidates).filter((one) => one !== document),
+    folder.containers,
   );
   // A certificate that merely lies nearby, such as the reader's own for TLS, is not worth a line.
-  const renamed = [...loose]
+  const renamed = [...loose.found]
     .filter(([file, data]) => !hasStampFile(file, matches) && (isAsked(file) || hasRevocationData(data)))
-    .map(([file]) => file);
-  const unknown = candidates.filter((one) => one !== document && !loose.has(one));
+    .map(([file]) => file)
+    .filter((file) => !loose.unreadable.has(file));
+  const unknown = candidates.filter((one) => one !== document && !loose.found.has(one));
   for (const file of unknown) {
     const found = await recogniseEvidenceIn(file);
     if (found === null) continue;
@@ -97,14 +97,13 @@ export async function sortFiles(
         evidence,
       )
     : [];
-  const skipped = new Set([...folder.skipped, ...renamed, ...geneses]);
+  const skipped = new Set([...folder.skipped, ...renamed, ...geneses, ...loose.unreadable.keys()]);
   return {
     folder: { ...folder, matches, skipped, evidence: [...folder.evidence, ...renamed, ...geneses] },
     renamed,
     unread,
     summaries,
-    validationData: joinData(...loose.values()),
-    hasUnreadValidationData: isIncomplete,
+    loose,
   };
 }
 
@@ -169,11 +168,12 @@ async function filesThatMayBeEvidence(
 /** X.509 data in DER begins with a sequence. */
 const beginsLikeEvidence = (head: Uint8Array): boolean => head[0] === Tag.sequence || mayBeEvidence(head);
 
-/** A file that is named like such data counts beside a named document too, as a proof file does. The files of ZIP files come last. */
+/** A file that is named like such data counts beside a named document too, as a proof file does. */
 function mayBeValidationData(folder: Folder, candidates: readonly DocumentFile[]): readonly DocumentFile[] {
-  const named = folder.files.filter((file) => isValidationName(file.name, !isAsked(file)));
-  const isPacked = (file: DocumentFile): number => Number(folder.containers.has(file));
-  return [...new Set([...named, ...candidates])].sort((a, b) => isPacked(a) - isPacked(b));
+  const named = folder.files.filter(
+    (file) => isValidationName(file.name, !isAsked(file)) && !isSkippedName(file.name),
+  );
+  return [...new Set([...named, ...candidates])];
 }
 
 /** Null unless the whole file is evidence or a genesis. */

@@ -6,11 +6,11 @@
 import { equalBytes } from '#base/bytes.js';
 import type { PoolOptions } from '#evidence/proof/pool.js';
 import { crlsBeside } from '#evidence/validity/containers.js';
-import { joinData, type ValidationData } from '#evidence/validity/validation-data.js';
+import type { ValidationData } from '#evidence/validity/validation-data.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { withOpenFile, type DocumentFile } from '../documents/source.js';
 import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
-import { recogniseValidationData } from '../examination/validation-files.js';
+import { readRootsFiles } from '../examination/roots-files.js';
 import { MAX_FILE_BYTES } from './given-files.js';
 
 export interface RootFile {
@@ -47,8 +47,8 @@ async function readRootFile(file: DocumentFile): Promise<RootFile | null> {
     ),
   );
   if (bytes === undefined) return null;
-  const data = recogniseValidationData(bytes, true);
-  return data === null || data.certificates.length === 0 ? null : { name: file.name, bytes, data };
+  const read = readRootsFiles([bytes]);
+  return 'reason' in read ? null : { name: file.name, bytes, data: read.validationData };
 }
 
 /** A file that is given again counts once, under whatever name. */
@@ -61,8 +61,8 @@ export function withRootFiles(files: readonly RootFile[], added: readonly RootFi
 /** For the roots of TSAs without a TAA. */
 export function trustedRootsIn(files: readonly RootFile[]): CertificateOptions {
   if (files.length === 0) return {};
-  const validationData = joinData(...files.map(({ data }) => data));
-  return { roots: validationData.certificates, validationData };
+  const read = readRootsFiles(files.map(({ bytes }) => bytes));
+  return 'reason' in read ? { roots: [] } : read;
 }
 
 /** For the roots of the TAA's outside services. Without a file, no outside date is demanded. */

@@ -49,10 +49,13 @@ export interface Said {
   readonly answer: string;
   readonly next: string;
   readonly reasonCodes: readonly string[];
-  readonly warnings: readonly { readonly code: string }[];
+  readonly warnings: readonly { readonly code: string; readonly text: string }[];
   readonly time: string;
   readonly askAgainAt: string | null;
   readonly validUntil: string | null;
+  readonly revocationKnownAt: string | null;
+  readonly reason: string;
+  readonly tsa: string | null;
 }
 
 /** Runs `taactl check` on a folder with these files. */

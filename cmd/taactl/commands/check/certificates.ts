@@ -1,21 +1,24 @@
 /** The flags of `taactl check` about the certificates of TSAs: `--roots`, `--fetch-crls`, and the CRLs that `--evidence` names. */
 
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
-import { readValidationFile } from '#evidence/validity/containers.js';
+import { MAX_EVIDENCE_BYTES } from '#evidence/coverage/file.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 import { MAX_CRL_BYTES } from '#evidence/validity/crl.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import type { CrlSource } from '#operations/fetching/crls.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import { joinData, type ValidationData } from '#evidence/validity/validation-data.js';
 import { looksLikeCborMap } from '#evidence/file-kinds.js';
-import { kindByName } from '#verifier/documents/names.js';
+import { isSkippedName, kindByName } from '#verifier/documents/names.js';
 import type { CertificateOptions } from '#verifier/documents/validity/certificate-judge.js';
-import { isValidationName, recogniseValidationData } from '#verifier/examination/validation-files.js';
+import { readRootsFiles, type Roots } from '#verifier/examination/roots-files.js';
+import { examineIfValidationData, isValidationName } from '#verifier/examination/validation-files.js';
 import { warnerOf, type Session } from '../../cli/settings.js';
 import { dataCacheFolder } from '../../code-cache.js';
+import { holdsEvidenceFiles, isFolder } from './copied-folder.js';
 
 export interface CertificateFlags {
   readonly roots?: readonly string[] | undefined;
@@ -33,60 +36,74 @@ export interface CertificateSources {
   readonly warn: () => void;
 }
 
-/** @throws CliError usage */
+/** @param hasTaa whether the reader has named a TAA @throws CliError usage */
 export async function openCertificateSources(
   flags: CertificateFlags,
   session: Session,
   now: TaiNs,
+  hasTaa: boolean,
 ): Promise<CertificateSources> {
   if (flags.allowPrivateAddresses && !flags.fetchCrls)
     throw usageError('--allow-private-addresses needs --fetch-crls');
   if (flags.roots === undefined) {
-    if (flags.fetchCrls)
+    if (flags.fetchCrls && !hasTaa)
       throw usageError(
-        '--fetch-crls needs --roots, because only certificates under your roots are asked about',
+        '--fetch-crls needs --roots or a TAA, because only certificates under your roots, or registered with your TAA, are asked about',
       );
     if (flags.acceptUnaudited) throw usageError('--accept-unaudited needs --roots');
   }
-  const roots = flags.roots && joinData(...flags.roots.map(readRootsFile));
-  const { evidence = [] } = flags;
-  const named = evidence.map(readNamedData);
-  const validationData = joinData(...[roots, ...named].filter((data) => data != null));
-  const source = flags.fetchCrls ? await openCrlSource(flags, session, now) : null;
+  const given = flags.roots && readRoots(flags.roots);
+  const named: ValidationData[] = given ? [given.validationData] : [];
+  const otherEvidence: string[] = [];
+  for (const value of flags.evidence ?? []) {
+    const found = (isFolder(value) ? filesIn(value) : [value]).flatMap((path) => readNamedData(path) ?? []);
+    named.push(joinData(...found));
+    if (found.length === 0 || (isFolder(value) && holdsEvidenceFiles(value))) otherEvidence.push(value);
+  }
+  const source = flags.fetchCrls ? await openCrlSource(flags, session, now) : undefined;
   const warn = (): void => {
-    for (const [address, cause] of source?.failures ?? [])
-      warnerOf(session)(`the CRL at ${safeText(address)} could not be fetched: ${cause}`);
+    for (const [address, { what, cause }] of source?.failures ?? [])
+      warnerOf(session)(`the ${what} at ${safeText(address)} could not be fetched: ${cause}`);
   };
-  return {
-    options: { roots: roots?.certificates, validationData, fetchCrl: source?.fetch },
-    otherEvidence: evidence.filter((_, at) => named[at] === null),
-    warn,
-  };
+  const options = { roots: given?.roots, validationData: joinData(...named), revocationSource: source };
+  return { options, otherEvidence, warn };
 }
 
+/** Also those in its subfolders, so that no CRL is passed over. */
+const filesIn = (folder: string): readonly string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => !isSkippedName(name))
+    .sort()
+    .map((name) => join(folder, name));
+
 /**
- * Null for an address, a folder, a pipe, which can be read only once, and for the evidence of a TAA.
+ * Reads a file whole, or refuses it. Null for an address, a pipe, which can be read only once, and for any
+ * other file, such as the evidence of a TAA.
  * @throws CliError usage
  */
 function readNamedData(path: string): ValidationData | null {
-  const stats = existsSync(path) ? statSync(path) : null;
-  if (stats?.isFile() !== true || stats.size > MAX_CRL_BYTES || kindByName(path) !== null) return null;
-  const file = readFileOf('--evidence', path, { name: 'an evidence file', most: MAX_CRL_BYTES });
+  if (!existsSync(path) || !statSync(path).isFile() || kindByName(path) !== null) return null;
+  const name = isValidationName(path) ? 'a file of CRLs' : 'an evidence file';
+  const file = readFileOf('--evidence', path, { name, most: MAX_EVIDENCE_BYTES });
   if (looksLikeCborMap(file)) return null;
-  const data = recogniseValidationData(file, true);
+  if (file.length > MAX_CRL_BYTES)
+    throw usageError(`--evidence: ${path} is larger than the limit of ${MAX_CRL_BYTES / 1e6} MB for CRLs`);
+  const examined = examineIfValidationData(file, true);
+  if (examined?.fault === null) return examined.data;
+  const reason = examined?.fault ?? { code: 'NO_VALIDATION_DATA' };
   // A `.pem` file may hold the evidence of a TAA.
-  if (data === null && isValidationName(path) && !/\.pem$/i.test(path))
-    throw usageError(`--evidence: ${path} holds no certificate, CRL or OCSP response; get the file again`);
-  return data;
+  if (reason.code === 'NO_VALIDATION_DATA' && !isValidationName(path, true)) return null;
+  throw usageError(`--evidence: ${path}: ${explainRefusal({ reason }).en}`);
 }
 
-function readRootsFile(path: string): ValidationData {
-  const data = readValidationFile(
+/** @throws CliError usage */
+function readRoots(paths: readonly string[]): Roots {
+  const files = paths.map((path) =>
     readFileOf('--roots', path, { name: 'a file of roots', most: MAX_CRL_BYTES }),
   );
-  if (data.certificates.length > 0) return data;
-  const remedy = data.crls.length > 0 ? 'give a CRL with --evidence' : 'give root certificates in PEM or DER';
-  throw usageError(`--roots: ${path} holds no certificate; ${remedy}`);
+  const read = readRootsFiles(files);
+  if ('reason' in read) throw usageError(`--roots: ${paths[read.index]}: ${explainRefusal(read).en}`);
+  return read;
 }
 
 async function openCrlSource(

@@ -7,13 +7,18 @@ import { usageError } from '#operations/cluster-client/errors.js';
 
 export const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();
 
+/** macOS leaves `._NAME` beside each file on a USB stick. */
+const evidenceNamesIn = (folder: string): string[] =>
+  readdirSync(folder).filter((name) => name.endsWith(EVIDENCE_ENDING) && !name.startsWith('.'));
+
+export const holdsEvidenceFiles = (folder: string): boolean => evidenceNamesIn(folder).length > 0;
+
 /** The hourly lists are left out, because a check seeks them beside each evidence file. @throws CliError */
 export function evidenceFilesIn(folder: string): readonly string[] {
-  // macOS leaves `._NAME` beside each file on a USB stick.
-  const names = readdirSync(folder).filter((name) => name.endsWith(EVIDENCE_ENDING) && !name.startsWith('.'));
+  const names = evidenceNamesIn(folder);
   if (names.length === 0)
     throw usageError(
-      `--evidence ${folder} holds no file named NAME${EVIDENCE_ENDING}; give a copy of the TAA's published folder, or give an archive or a backup with --data-dir`,
+      `--evidence ${folder} holds no file named NAME${EVIDENCE_ENDING}, and no CRL; give a copy of the TAA's published folder or a folder of CRLs, or give an archive or a backup with --data-dir`,
     );
   return names.sort().map((name) => join(folder, name));
 }

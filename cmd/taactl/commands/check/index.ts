@@ -78,7 +78,7 @@ export const checkCommand = command(
       })
       .option('evidence', {
         ...optionalStrings(
-          "fetch the evidence from this address of a TAA's published folder, or take it from this copy of such a folder, evidence file, proof file, doubts file or bracket, or take this CRL or X.509 certificate; may be given again",
+          "fetch the evidence from this address of a TAA's published folder, or take it from this copy of such a folder, evidence file, proof file, doubts file or bracket, or take this CRL, X.509 certificate or folder of them; may be given again",
         ),
         nargs: 1,
       })
@@ -90,7 +90,9 @@ export const checkCommand = command(
       })
       .option(
         'fetch-crls',
-        flag('fetch current CRLs from the addresses in the certificates that lead to --roots'),
+        flag(
+          'fetch current CRLs, or else OCSP responses, for the certificates that lead to --roots or that the TAA has registered',
+        ),
       )
       .option(
         'allow-private-addresses',
@@ -164,8 +166,9 @@ export const checkCommand = command(
           : file,
       ),
     );
-    const certificates = await openCertificateSources(flags, session, checkedAt);
-    const acceptsUnaudited = flags.acceptUnaudited || !namesTaa(flags, session, named);
+    const hasTaa = namesTaa(flags, session, named);
+    const certificates = await openCertificateSources(flags, session, checkedAt, hasTaa);
+    const acceptsUnaudited = flags.acceptUnaudited || !hasTaa;
     const request = {
       ...certificates.options,
       acceptsUnaudited,

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { PosixSeconds } from '#base/calendar.js';
 import { messageOf } from '#base/thrown.js';
 import { readForeignCertificate, type ForeignCertificate } from '#evidence/validity/certificate.js';
-import { readValidationFile } from '#evidence/validity/containers.js';
+import { MAX_ITEMS, readValidationFile } from '#evidence/validity/containers.js';
 import { currentUntil } from '#evidence/validity/revocation.js';
 import { StampValidator } from '#evidence/validity/stamp.js';
 import { firstLasting, isCompromise, type Revocation } from '#evidence/validity/status.js';
@@ -32,7 +32,7 @@ export const gravestOf = (revocations: readonly Revocation[]): Revocation | unde
 /** @returns a listing for each unit */
 export async function lookUp({ units, issuers, files }: CrlQuestion): Promise<readonly Listing[]> {
   const { trusted, fault } = await readIssuers(issuers);
-  const downloaded = joinData(...files.map((file) => readValidationFile(file)));
+  const downloaded = joinData(...files.map((file) => readValidationFile(file, MAX_ITEMS)));
   return units.map(({ certificate, list }): Listing => {
     const unit = readForeignCertificate(certificate) as ForeignCertificate;
     const validator = new StampValidator(trusted, joinData(readValidationData(list), downloaded));

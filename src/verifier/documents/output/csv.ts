@@ -36,7 +36,7 @@ const columns: readonly Column[] = [
   ['Kind', '種類', ({ kind }) => kind && kindNames[kind]],
   ['Document', '対象の文書', (row) => row.document],
   ['Device', '機器', (row) => row.device],
-  ['As known on (UTC)', '情報の基準時点（日本時間）', (row) => row.knownAt],
+  ['As known on (UTC)', '情報の基準時点（日本時間）', (row) => row.knownAt ?? row.revocationKnownAt],
   ['State of the document', '文書の状態', (_, { integrity }) => integrityWords[integrity][1]],
   [
     'Unchanged since (UTC)',

@@ -39,6 +39,7 @@ export function wordResult(judged: JudgedDocument, now?: TaiNs): DocumentResult 
     warnings: warnings.map((warning) => ({
       code: warning.code,
       text: asClauses(warning.reasons, 'holder'),
+      ...(warning.next && { next: warning.next }),
     })),
     warningsText: asSentences(distinctReasons(warnings.flatMap((warning) => warning.reasons)), 'holder'),
   };

@@ -176,6 +176,9 @@ function loneTokensLine({ documents }: CheckRecord): Bilingual | null {
   );
 }
 
+const mayHideRevocation = ({ warnings }: DocumentResult): boolean =>
+  warnings.some(({ next }) => next !== undefined);
+
 const isUnfetched = ({ reasonCodes }: DocumentResult): boolean =>
   reasonCodes.includes('EVIDENCE_NOT_FETCHED');
 
@@ -185,7 +188,7 @@ const isUnfetched = ({ reasonCodes }: DocumentResult): boolean =>
  */
 export function sumUpCheck({ documents }: CheckRecord): ReturnType<typeof overallResult> {
   const result = overallResult(countAnswers(documents));
-  const isOpen = documents.some(isUnfetched) || documents.some(needsReview);
+  const isOpen = documents.some((one) => isUnfetched(one) || needsReview(one) || mayHideRevocation(one));
   return result !== 'altered' && isOpen ? 'incomplete' : result;
 }
 

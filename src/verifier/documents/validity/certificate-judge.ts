@@ -1,64 +1,69 @@
 /**
- * Adjusts the TAAs' answer about a token by X.509 certificates, CRLs and OCSP responses. The TAAs' evidence gives a token the same answer in
- * all documents, but such data inside a document counts only for that document. So this step runs afterwards, for each document.
+ * Adjusts the TAAs' answer about a token by X.509 certificates, CRLs and OCSP responses. The TAAs' evidence
+ * gives a token the same answer in all documents, but such data inside a document counts only for that
+ * document. So this step runs afterwards, for each document. It gathers the data, lets `StampValidator` find
+ * the facts, and leaves the decision to ./verdicts.ts.
  *
- * Invariant: the step takes a Yes away only by a revocation that the unit's own CA has signed, or while a sender may be hiding such a
- * revocation. The step never gives a Yes, and gives Valid (the TSA's certificate is good, but no audit vouches for its clock) only if no TAA's
- * evidence concerns the token.
+ * Invariant: the step takes a Yes away only by a revocation that the unit's own CA has signed, or that the
+ * reader has named. The step never gives a Yes, and gives Valid (the TSA's certificate is good, but no audit
+ * vouches for its clock) only if no TAA's evidence concerns the token.
  */
 
 import { remembering } from '#base/caches/remember.js';
 import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
-import { isYes, isCovered } from '#evidence/answer/answer.js';
+import { isYes } from '#evidence/answer/answer.js';
 import { doubtReasons } from '#evidence/answer/doubt-reasons.js';
 import { chooseNextStep } from '#evidence/answer/next-step.js';
 import type { TokenFacts } from '#evidence/answer/token-facts.js';
 import type { Verdict } from '#evidence/answer/token-verdict.js';
-import { unitName } from '#evidence/answer/tsa-name.js';
 import { hasReason } from '#evidence/reasons/reason.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { decodedText } from '#evidence/token/envelope.js';
 import type { ForeignCertificate } from '#evidence/validity/certificate.js';
 import { itemsInCms } from '#evidence/validity/containers.js';
-import { judgeRegisteredKey } from '#evidence/validity/registered-key.js';
-import { findIssuers, isClaimedRevoked } from '#evidence/validity/revocation.js';
-import { findSigners, StampValidator } from '#evidence/validity/stamp.js';
+import { holdsList } from '#evidence/validity/look-up.js';
+import { mayRevokeKey } from '#evidence/validity/registered-key.js';
+import { findIssuers } from '#evidence/validity/revocation.js';
+import { StampValidator, type StampFacts } from '#evidence/validity/stamp.js';
 import {
+  distinct,
   hasRevocationData,
   joinData,
+  listsIn,
+  NO_DATA,
   readValidationData,
+  type RevocationList,
   type ValidationData,
 } from '#evidence/validity/validation-data.js';
+import type { RevocationSource } from '../../fetching/revocation-source.js';
 import type { TaaEvidence } from '../combine-taas.js';
 import type { ClockVerdict } from '../stamp-row.js';
 import { isStamp, type Found, type StampFinding } from '../stamp.js';
+import type { Origin } from './claims.js';
 import { covers, type Stamp } from './covering.js';
-import { FetchedCrls, type FetchCrl } from './fetched-crls.js';
-import {
-  crlNotFetched,
-  verdictOfValidity,
-  withKeyRevocation,
-  withUnreadRevocation,
-  type Cover,
-} from './verdicts.js';
+import { RevocationFetcher, type FetchFailure } from './fetching.js';
+import { describeSigner, judgeAudited, judgeUnaudited, type Circumstances, type Cover } from './verdicts.js';
 
 /** What the reader has given for the certificates of TSAs. */
 export interface CertificateOptions {
   /** With roots, the stamps of TSAs that no TAA knows get a verdict. */
   readonly roots?: readonly ForeignCertificate[] | undefined;
-  /** It counts for all documents. */
+  /** What the reader has named. It counts for all documents. */
   readonly validationData?: ValidationData | undefined;
-  readonly fetchCrl?: FetchCrl | undefined;
+  readonly revocationSource?: RevocationSource | undefined;
+}
+
+/** The certificates, CRLs and OCSP responses among the documents. They count for all documents. */
+export interface LooseData {
+  readonly data: ValidationData;
+  /** Whether the list lies in a folder or a ZIP file that holds the document of this name. */
+  readonly isAround: (list: RevocationList, document: string) => boolean;
 }
 
 export interface CertificateContext extends CertificateOptions {
-  readonly validationData: ValidationData;
-  /** The part that the reader has named, so that no sender has invented it. */
-  readonly namedData: ValidationData;
-  /** The loose files exceed their limit, so the reader's own CRL may be among those that were not read. */
-  readonly hasUnreadValidationData: boolean;
+  readonly loose: LooseData;
   readonly now: PosixSeconds;
   /** A TAA may know of a key's theft, and have nothing else about its tokens. */
   readonly taas: readonly Pick<TaaEvidence, 'theftOf'>[];
@@ -71,45 +76,64 @@ export interface Clocked {
   readonly clock: ClockVerdict | null;
 }
 
-interface DocumentData {
+/** What has been gathered for the stamps of one document. */
+interface Gathered extends Pick<Circumstances, 'failures' | 'originOf' | 'isIssuerKnown'> {
   readonly validator: StampValidator;
-  /** By stamp, the name of a certificate whose CRL was to be fetched, and could not be had. */
-  readonly unfetched: ReadonlyMap<Stamp, string>;
+}
+
+/** A certificate whose addresses may be asked. */
+interface Asked {
+  readonly certificate: ForeignCertificate;
+  readonly hasPath: boolean;
 }
 
 /** A folder has the stamps of only a few TSAs. */
 const MAX_REMEMBERED_VALIDATORS = 16;
+/** The items inside one document. That is 25 for each of the most signatures that a document may have. */
+const MAX_CARRIED = 5_000;
 
 export class CertificateJudge {
   readonly #context: CertificateContext;
-  readonly #crls: FetchedCrls | null;
+  readonly #roots: readonly ForeignCertificate[];
+  readonly #named: ValidationData;
+  readonly #fetcher: RevocationFetcher | null;
   /** The documents of one TSA carry the same certificates, so they share the search for paths among the reader's roots. */
   readonly #validatorWith = remembering(
     (carried: ValidationData) =>
-      new StampValidator(this.#context.roots ?? [], joinData(this.#context.validationData, carried)),
-    ({ certificates, crls, responses }) =>
-      [...certificates, ...crls, ...responses].map(({ id }) => id).join(),
+      new StampValidator(this.#roots, carried, this.#named, this.#context.loose.data),
+    (carried) => [...carried.certificates, ...listsIn(carried)].map(({ id }) => id).join(),
     MAX_REMEMBERED_VALIDATORS,
     // A CRL may take much memory.
     ({ crls }) => (crls.length > 0 ? MAX_REMEMBERED_VALIDATORS : 1),
   );
 
   constructor(context: CertificateContext) {
+    const { roots = [], validationData = NO_DATA, revocationSource, now } = context;
     this.#context = context;
-    this.#crls = context.fetchCrl === undefined ? null : new FetchedCrls(context.fetchCrl);
+    this.#roots = roots;
+    this.#named = validationData;
+    this.#fetcher =
+      revocationSource === undefined ? null : new RevocationFetcher(revocationSource, validationData, now);
   }
 
-  /** @param signatures those without a stamp, which may carry data too @returns the same findings, in their order */
-  async judge(clocked: readonly Clocked[], signatures: readonly Found[]): Promise<readonly Clocked[]> {
+  /**
+   * @param signatures those without a stamp, which may carry data too
+   * @param document the name of the document, which tells the loose files around it
+   * @returns the same findings, in their order
+   */
+  async judge(
+    clocked: readonly Clocked[],
+    signatures: readonly Found[],
+    document: string,
+  ): Promise<readonly Clocked[]> {
     const clocks = new Map<Stamp, ClockVerdict>();
     for (const { finding, clock } of clocked)
       if (clock !== null && isStamp(finding)) clocks.set(finding, clock);
     const carried = readCarried([...clocked.map(({ finding }) => finding), ...signatures]);
-    const { roots, validationData, hasUnreadValidationData } = this.#context;
-    const mayRevoke =
-      hasRevocationData(validationData) || hasRevocationData(carried) || hasUnreadValidationData;
+    const { roots, loose } = this.#context;
+    const mayRevoke = this.#fetcher !== null || [this.#named, loose.data, carried].some(hasRevocationData);
     if (roots === undefined && !mayRevoke) return clocked;
-    const document = await this.#withFetched([...clocks.keys()], this.#validatorWith(carried));
+    const gathered = await this.#gather(clocks, carried, document);
     const judged = new Map<StampFinding, ClockVerdict>();
     // Only stamps that are judged already can cover another, so no two stamps vouch for each other.
     const newestFirst = [...clocks].reverse().sort(([a], [b]) => Number(b.time - a.time));
@@ -117,108 +141,98 @@ export class CertificateJudge {
       const covering = newestFirst.flatMap(([later]) =>
         covers(later, stamp) ? asCover(later, judged.get(later)) : [],
       );
-      judged.set(stamp, await this.#judgeStamp(stamp, clock, covering.reverse(), document));
+      judged.set(stamp, await this.#judgeStamp(stamp.token, clock, covering.reverse(), gathered));
     }
     return clocked.map(({ finding, clock }) => ({ finding, clock: judged.get(finding) ?? clock }));
   }
 
-  /** Asks even if the document has current data, because a thief would embed the last clean CRL. */
-  async #withFetched(stamps: readonly Stamp[], validator: StampValidator): Promise<DocumentData> {
-    const { roots = [], now } = this.#context;
-    const unfetched = new Map<Stamp, string>();
-    if (this.#crls === null) return { validator, unfetched };
-    const all = [validator.data];
-    for (const stamp of stamps)
-      for (const certificate of validator.certificatesToClear(stamp.token)) {
-        const fetched = await this.#crls.fetchFor(certificate, validator.issuersOf(certificate), now);
-        all.push(fetched.data);
-        if (fetched.hasFailed && !unfetched.has(stamp)) unfetched.set(stamp, certificate.subjectName.label);
-      }
-    return { validator: new StampValidator(roots, joinData(...all)), unfetched };
+  async #gather(
+    clocks: ReadonlyMap<Stamp, ClockVerdict>,
+    carried: ValidationData,
+    document: string,
+  ): Promise<Gathered> {
+    const atHand = this.#validatorWith(carried);
+    const fetched = new Set<ValidationData>();
+    const failures = new Map<string, FetchFailure>();
+    if (this.#fetcher !== null)
+      for (const [{ token }, clock] of clocks)
+        for (const { certificate, hasPath } of this.#certificatesToAsk(token, clock, atHand)) {
+          const { data, failure } = await this.#fetcher.fetchFor(certificate, hasPath, atHand);
+          fetched.add(data);
+          if (failure !== null) failures.set(certificate.id, failure);
+        }
+    const validator = [...fetched].reduce((before, data) => before.adding(data), atHand);
+    const originOf = (list: RevocationList): Origin => {
+      if (holdsList([this.#named], list)) return 'named';
+      const isNear = holdsList([carried, ...fetched], list) || this.#context.loose.isAround(list, document);
+      return isNear ? 'near' : 'elsewhere';
+    };
+    // That a sender's certificate fits is not enough: an ECDSA signature also verifies under a second key, which he can compute.
+    const isIssuerKnown = (certificate: ForeignCertificate): boolean =>
+      validator.certifiedIssuersOf(certificate).length > 0 ||
+      validator.revocationStateOf(certificate).reports.length > 0 ||
+      findIssuers(certificate, [this.#named, ...fetched]).length > 0;
+    return { validator, failures, originOf, isIssuerKnown };
   }
 
-  #judgeOfRegisteredKey(
-    clock: Verdict & { readonly facts: TokenFacts },
-    { seconds }: TimeStampToken,
-    covering: readonly Cover[],
+  /**
+   * Only certificates that a TAA has registered, or that have a valid path to the reader's roots. With any
+   * other address, a sender could track the reader, or use him to reach other hosts.
+   */
+  #certificatesToAsk(
+    token: TimeStampToken,
+    clock: ClockVerdict,
     validator: StampValidator,
-  ): ClockVerdict {
-    const { now, namedData, hasUnreadValidationData } = this.#context;
-    const registered = readValidationData(clock.facts.certificates).certificates;
-    const keyState = judgeRegisteredKey(validator, registered, seconds, now);
-    const judged = withKeyRevocation(clock, keyState, covering);
-    if ('revoked' in keyState || !isCovered(clock.answer) || clock.facts.isRecorded) return judged;
-    // A sender can crowd the reader's CRL out, or leave out the certificate of the CA, under which that CRL would verify.
-    if (hasUnreadValidationData) return withUnreadRevocation(clock, { code: 'TOO_MUCH_VALIDATION_DATA' });
-    const unverified = registered.filter(
-      (unit) => isClaimedRevoked(unit, seconds, validator.data) && !isIssuerKnown(unit, validator, namedData),
-    );
-    const named = unverified.find((unit) => isClaimedRevoked(unit, seconds, namedData));
-    if (named !== undefined)
-      return withUnreadRevocation(clock, { code: 'CA_CERTIFICATE_MISSING', signer: named.subjectName.label });
-    // Any other list may be a sender's invention, so it takes no Yes away.
-    const [listed] = unverified;
-    return listed === undefined ? judged : { ...judged, claimedRevoked: listed.subjectName.label };
+  ): readonly Asked[] {
+    if (isOfRegisteredKey(clock))
+      return validator.examineKey(registeredIn(clock), token.seconds).filter(mayRevokeKey);
+    if (!this.#isLeftToRoots(token, clock)) return [];
+    // All paths, because a compromise on another path counts.
+    const listed = validator
+      .examine(token)
+      .paths.flatMap(({ links }) => links.flatMap((link) => link.listed));
+    return distinct(listed).map((certificate) => ({ certificate, hasPath: true }));
+  }
+
+  #isLeftToRoots(token: TimeStampToken, clock: ClockVerdict): boolean {
+    const { roots, isUnheard } = this.#context;
+    return roots !== undefined && isUnknownToTaas(clock) && !isUnheard(token);
   }
 
   async #judgeStamp(
-    stamp: Stamp,
+    token: TimeStampToken,
     clock: ClockVerdict,
     covering: readonly Cover[],
-    { validator, unfetched }: DocumentData,
+    { validator, ...gathered }: Gathered,
   ): Promise<ClockVerdict> {
-    const { roots, now, isUnheard, taas } = this.#context;
-    const { token } = stamp;
-    if (isOfRegisteredKey(clock)) return this.#judgeOfRegisteredKey(clock, token, covering, validator);
-    if (roots === undefined || !isUnknownToTaas(clock) || isUnheard(token)) return clock;
-    const validity = validator.validate(
-      token,
-      covering.map(({ at }) => at),
-      now,
-    );
-    const [signer] = findSigners(token, validator.data);
-    if (signer === undefined) return verdictOfValidity(validity, covering);
-    const named = { tsa: unitName(signer), certificateEnds: signer.notAfter };
-    for (const taa of taas) {
-      const theft = await taa.theftOf(sha256(signer.spki));
-      if (theft !== null)
-        return {
-          ...named,
-          answer: 'inDoubt',
-          reasons: doubtReasons(theft.doubt, builtinLeapTable),
-          isOfUnknownTsa: true,
-        };
-    }
-    if (validity.is === 'valid' && this.#context.hasUnreadValidationData)
-      return {
-        ...named,
-        answer: 'notShown',
-        reasons: [{ code: 'TOO_MUCH_VALIDATION_DATA' }, { code: 'CHECK_WITH_CA_FILES' }],
-        isOfUnknownTsa: true,
-      };
-    const unheard = unfetched.get(stamp);
-    const lacksCrl = unheard !== undefined && (validity.is === 'valid' || validity.is === 'unknown');
-    return { ...named, ...(lacksCrl ? crlNotFetched(unheard) : verdictOfValidity(validity, covering)) };
+    const circumstances = { ...gathered, signedAt: token.seconds, now: this.#context.now, covers: covering };
+    if (isOfRegisteredKey(clock))
+      return judgeAudited(clock, validator.examineKey(registeredIn(clock), token.seconds), circumstances);
+    if (!this.#isLeftToRoots(token, clock)) return clock;
+    const facts = validator.examine(token);
+    return (await this.#findTheft(facts)) ?? judgeUnaudited(facts, circumstances);
+  }
+
+  async #findTheft({ signers, paths }: StampFacts): Promise<ClockVerdict | null> {
+    for (const taa of this.#context.taas)
+      for (const signer of signers) {
+        const theft = await taa.theftOf(sha256(signer.spki));
+        if (theft === null) continue;
+        const reasons = doubtReasons(theft.doubt, builtinLeapTable);
+        return { ...describeSigner(paths[0]?.path[0]), answer: 'inDoubt', reasons, isOfUnknownTsa: true };
+      }
+    return null;
   }
 }
 
+/** What exceeds the limit is left out, just as the sender could have left it out. */
 function readCarried(found: readonly Found[]): ValidationData {
   const inTokens = found.flatMap((one) =>
     'token' in one ? itemsInCms(decodedText(one.bytes) ?? one.bytes) : [],
   );
   // The stamps of one PDF share its store.
   const around = new Set(found.flatMap(({ carried = [] }) => carried));
-  return readValidationData([...inTokens, ...[...around].flat()]);
-}
-
-/**
- * Whether the true key of the unit's CA is at hand. That the certificate verifies is not enough, because an ECDSA signature also verifies
- * under a second key, which a sender can compute. Nobody can sign a CRL with that key.
- */
-function isIssuerKnown(unit: ForeignCertificate, validator: StampValidator, named: ValidationData): boolean {
-  const { revocations, reports } = validator.revocationStateOf(unit);
-  const hasSigned = revocations.length + reports.length > 0;
-  return hasSigned || validator.hasCertifiedIssuer(unit) || findIssuers(unit, named).length > 0;
+  return joinData(readValidationData([...inTokens, ...[...around].flat()].slice(0, MAX_CARRIED)));
 }
 
 function asCover({ token }: Stamp, clock: ClockVerdict | undefined): readonly Cover[] {
@@ -226,9 +240,14 @@ function asCover({ token }: Stamp, clock: ClockVerdict | undefined): readonly Co
   return [{ at: token.seconds, validUntil: clock.validUntil ?? null }];
 }
 
+type Audited = Verdict & { readonly facts: TokenFacts };
+
 /** Only the verdict of a TAA has facts. */
-const isOfRegisteredKey = (clock: ClockVerdict): clock is Verdict & { readonly facts: TokenFacts } =>
+const isOfRegisteredKey = (clock: ClockVerdict): clock is Audited =>
   (clock.facts?.certificates.length ?? 0) > 0;
+
+const registeredIn = ({ facts }: Audited): readonly ForeignCertificate[] =>
+  readValidationData(facts.certificates).certificates;
 
 /** Evidence about another TSA says nothing. The advice to get newer evidence of this TSA does, and so does a unit that its TSA no longer has. */
 const isUnknownToTaas = (clock: ClockVerdict): boolean =>

@@ -8,8 +8,10 @@ import { readOutsideToken, verifyOutsideToken } from '#evidence/renewal/outside-
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { readValidationFile } from '#evidence/validity/containers.js';
 import { readCrl } from '#evidence/validity/crl.js';
-import { StampValidator, type StampValidity } from '#evidence/validity/stamp.js';
+import { StampValidator } from '#evidence/validity/stamp.js';
+import { decideValidity, type StampValidity } from '#evidence/validity/stamp-validity.js';
 import { countItems, readValidationData } from '#evidence/validity/validation-data.js';
+import { redated } from '../../../support/evidence/ocsp-dates.js';
 import {
   AUTHORITY,
   date,
@@ -31,12 +33,15 @@ const UNIT_ENDS = date('2090-01-01');
 const CURRENT = { from: NOW - DAY_S, until: NOW + DAY_S };
 const POINT = 'http://ca.invalid/1.crl';
 
+const HOLD = 'holdInstruction,holdInstructionReject';
+const LISTED_UNIT = [...UNIT, `crlDistributionPoints=URI:${POINT}`];
+
 const world = lazily(() => {
   const root = new Holder('Root');
   const ca = root.issue('CA');
   const unit = ca.issueUnit('Unit', {
     until: UNIT_ENDS,
-    extensions: [...UNIT, `crlDistributionPoints=URI:${POINT}`],
+    extensions: LISTED_UNIT,
   });
   // A root issues its CRL rarely, so this one is older than the token.
   const rootCrl = root.crl({ from: date('2024-01-01'), until: date('2098-01-01') });
@@ -56,7 +61,8 @@ function validate(items: readonly (Uint8Array | Holder)[], question: Question = 
   const read = (all: typeof items) =>
     readValidationData(all.map((one) => (one instanceof Holder ? one.certificate : one)));
   const validator = new StampValidator(read(roots).certificates, read([unit, world().rootCrl, ...items]));
-  return validator.validate(readTimeStampToken(unit.stamp(STAMPED)) as TimeStampToken, coveredAt, now);
+  const facts = validator.examine(readTimeStampToken(unit.stamp(STAMPED)) as TimeStampToken);
+  return decideValidity(facts, { signedAt: STAMPED, coveredAt, now });
 }
 
 const revoking = (revoked: Omit<Revoked, 'holder'>, options: Partial<CrlOptions> = {}): Uint8Array =>
@@ -64,8 +70,8 @@ const revoking = (revoked: Omit<Revoked, 'holder'>, options: Partial<CrlOptions>
 
 test('a stamp with a path and current CRLs is valid until its first certificate ends', (t) => {
   const { ca, clean } = world();
-  t.deepEqual(validate([ca, clean]), { is: 'valid', until: UNIT_ENDS, coveredAt: [] });
-  t.deepEqual(validate([clean]), { is: 'untrusted', fault: { fault: 'noIssuer', name: 'CA' } });
+  t.like(validate([ca, clean]), { is: 'valid', until: UNIT_ENDS, coveredAt: [] });
+  t.like(validate([clean]), { is: 'untrusted', fault: { fault: 'noIssuer', name: 'CA' } });
   t.like(validate([ca, clean], { roots: [new Holder('Root')] }), {
     fault: { fault: 'noIssuer', name: 'Root' },
   });
@@ -229,18 +235,21 @@ test('a CRL of another key neither revokes nor clears', (t) => {
   t.is(validate([ca, forger, clean, forged]).is, 'valid');
 });
 
-test('only a CRL that is current, and not older than the token, clears its unit', (t) => {
+const unclearedOf = (name: string) => ({
+  is: 'unknown',
+  link: { certificate: { subjectName: { label: name } } },
+});
+
+test('only a CRL that is current clears a certificate, even if it is older than the token', (t) => {
   const { root, ca, clean } = world();
-  const unknown = { is: 'unknown', name: 'Unit', askAgainAt: null } as const;
-  t.deepEqual(validate([ca]), unknown);
-  t.deepEqual(validate([ca, ca.crl({ from: STAMPED, until: NOW - 1 })]), unknown);
-  t.deepEqual(validate([ca, ca.crl({ from: NOW + DAY_S, until: NOW + 2 * DAY_S })]), unknown);
-  const older = ca.crl({ from: STAMPED - 1, until: NOW + DAY_S });
-  t.deepEqual(validate([ca, older]), { ...unknown, askAgainAt: NOW + DAY_S });
+  t.like(validate([ca]), unclearedOf('Unit'));
+  t.like(validate([ca, ca.crl({ from: STAMPED, until: NOW - 1 })]), unclearedOf('Unit'));
+  t.like(validate([ca, ca.crl({ from: NOW + DAY_S, until: NOW + 2 * DAY_S })]), unclearedOf('Unit'));
+  t.like(validate([ca, ca.crl({ from: STAMPED - 1, until: NOW + DAY_S })]), { is: 'valid' });
   const later = date('2098-06-01');
   const lasting = ca.issueUnit('Unit');
   const fresh = ca.crl({ from: later, until: later + DAY_S });
-  t.like(validate([ca, fresh], { unit: lasting, now: later }), { is: 'unknown', name: 'CA' });
+  t.like(validate([ca, fresh], { unit: lasting, now: later }), unclearedOf('CA'));
   const caRevoked = root.crl({
     ...CURRENT,
     revoked: [{ holder: ca, at: NOW - DAY_S, reason: 'superseded' }],
@@ -323,7 +332,7 @@ test("a TSA's own certificate among the roots still needs its CA's CRL", (t) => 
 test('a CA whose RSA exponent a forger could have chosen revokes only under a root', (t) => {
   const key = generateKeyPairSync('rsa', { modulusLength: 2_048, publicExponent: 3 }).privateKey;
   const ca = world().root.issue('CA', { key });
-  const unit = ca.issueUnit('Unit');
+  const unit = ca.issueUnit('Unit', { extensions: LISTED_UNIT });
   const crl = ca.crl({ ...CURRENT, revoked: [{ holder: unit, at: STAMPED }] });
   t.is(validate([ca, crl], { unit, roots: [unit] }).is, 'unknown');
   t.is(validate([ca, crl], { unit }).is, 'revoked');
@@ -364,4 +373,119 @@ test('certificates and CRLs are read from DER, PEM, Base64 and CMS, but not if t
   t.is(count(unit.stamp(STAMPED, undefined, [unit, ca, root])), 3);
   t.is(count(root.pem.replaceAll(/^/gm, '# ')), 0);
   t.is(count('an invoice'), 0);
+});
+
+test('a valid stamp is known as of the oldest among the newest lists of its path', (t) => {
+  const { root, ca, clean } = world();
+  const older = ca.crl({ from: STAMPED - DAY_S, until: NOW + DAY_S });
+  t.like(validate([ca, clean]), { knownAt: date('2024-01-01') }, "the root's CRL");
+  const ofRoot = root.crl({ from: NOW, until: NOW + DAY_S });
+  t.like(validate([ca, ofRoot, older]), { knownAt: STAMPED - DAY_S });
+  t.like(validate([ca, ofRoot, older, clean]), { knownAt: CURRENT.from });
+  const future = ca.crl({ from: NOW + DAY_S, until: NOW + 2 * DAY_S });
+  t.like(validate([ca, ofRoot, older, future]), { knownAt: STAMPED - DAY_S });
+});
+
+test("a root's revocation of another certificate among the roots counts, and no CRL of it is demanded", (t) => {
+  const root = new Holder('Chain root');
+  const upper = root.issue('Upper CA');
+  const lower = upper.issue('Lower CA');
+  const unit = lower.issueUnit('Unit');
+  const clean = lower.crl(CURRENT);
+  const withdrawing = (issuer: Holder, holder: Holder): Uint8Array =>
+    issuer.crl({ ...CURRENT, revoked: [{ holder, at: STAMPED, reason: 'superseded' }] });
+  const chain = { unit, roots: [root, upper, lower] };
+  t.is(validate([clean], chain).is, 'valid');
+  t.like(validate([clean, withdrawing(upper, lower)], chain), { revoked: { name: 'Lower CA' } });
+  t.like(validate([clean, withdrawing(root, upper)], chain), { revoked: { name: 'Upper CA' } });
+  const lone = validate([upper, clean, withdrawing(upper, lower)], { unit, roots: [lower] });
+  t.is(lone.is, 'valid', 'a lone intermediate CA is a root');
+});
+
+test('a withdrawn cross-certificate among the roots fails no self-signed root', (t) => {
+  const { root, ca, clean } = world();
+  const older = new Holder('Older root');
+  const cross = older.issue('Root', { key: root.key });
+  const withdrawn = older.crl({ ...CURRENT, revoked: [{ holder: cross, at: STAMPED }] });
+  t.is(validate([clean, withdrawn], { roots: [older, cross, root, ca] }).is, 'valid');
+  t.is(validate([clean, withdrawn], { roots: [older, cross, ca] }).is, 'revoked');
+});
+
+test('a certificate of the same key revokes only if its own path is valid for time-stamping', (t) => {
+  const { root, ca, unit, clean } = world();
+  const outcomeWith = (
+    issuer: Holder,
+    extensions: readonly string[],
+    key = unit.key,
+    ...more: Uint8Array[]
+  ) => {
+    const twin = issuer.issue('Sender', { key, extensions });
+    const revoked = [{ holder: twin, at: STAMPED, reason: 'keyCompromise' }];
+    return validate([ca, clean, issuer, twin, issuer.crl({ ...CURRENT, revoked }), ...more]).is;
+  };
+  const other = root.issue('Other CA');
+  const forWeb = root.issue('Web CA', { extensions: [...AUTHORITY, 'extendedKeyUsage=serverAuth'] });
+  const ended = root.issue('Ended CA', { until: STAMPED - 1 });
+  t.is(outcomeWith(other, UNIT), 'revoked');
+  t.is(outcomeWith(other, ['extendedKeyUsage=emailProtection']), 'valid');
+  t.is(outcomeWith(forWeb, UNIT), 'valid');
+  t.is(outcomeWith(ended, UNIT), 'valid');
+  const stolen = root.crl({ ...CURRENT, revoked: [{ holder: other, at: STAMPED, reason: 'CACompromise' }] });
+  t.is(outcomeWith(other, UNIT, unit.key, stolen), 'valid');
+  t.is(outcomeWith(other, AUTHORITY, ca.key), 'revoked', "the same holds for a CA's key");
+  t.is(outcomeWith(forWeb, AUTHORITY, ca.key), 'valid');
+  t.is(outcomeWith(other, ['extendedKeyUsage=timeStamping'], ca.key), 'valid');
+});
+
+test('a responder clears no time after its end, and its "revoked" yields only to a CRL from after then', (t) => {
+  const { ca, unit, clean } = world();
+  const ends = date('2024-04-01');
+  const responder = ca.issue('Responder', { extensions: RESPONDER, until: ends });
+  const answer = (status: Omit<Revoked, 'holder'> | undefined, from: number): Uint8Array =>
+    redated(ca.ocsp(unit, status, responder), responder, {
+      producedAt: ends - DAY_S,
+      from,
+      until: NOW + DAY_S,
+    });
+  t.is(validate([ca, answer(undefined, NOW)]).is, 'unknown');
+  t.is(validate([ca, answer(undefined, ends - DAY_S)]).is, 'unknown');
+  t.is(validate([ca, answer(undefined, ends - DAY_S)], { now: ends }).is, 'valid');
+  const revoked = answer({ at: STAMPED, reason: 'keyCompromise' }, ends - DAY_S);
+  t.is(validate([ca, revoked]).is, 'revoked');
+  t.is(validate([ca, revoked, ca.crl({ from: ends, until: NOW + DAY_S })]).is, 'revoked');
+  t.is(validate([ca, revoked, new Holder('CA').crl(CURRENT)]).is, 'revoked');
+  t.is(validate([ca, revoked, ca.crl({ from: UNIT_ENDS + 1, until: UNIT_ENDS + DAY_S })]).is, 'revoked');
+  t.is(validate([ca, revoked, clean]).is, 'valid');
+  const held = revoking({ at: STAMPED, reason: HOLD }, { from: STAMPED, until: STAMPED + DAY_S });
+  t.is(validate([ca, held, answer(undefined, NOW)]).is, 'revoked', 'nor does it end a hold');
+});
+
+test("a verified list from after the certificate's end ends a hold", (t) => {
+  const { ca, clean } = world();
+  const unit = ca.issueUnit('Unit', { until: date('2024-04-01') });
+  const heldAt = STAMPED - 300 * DAY_S;
+  const held = ca.crl({
+    from: heldAt,
+    until: heldAt + DAY_S,
+    revoked: [{ holder: unit, at: heldAt, reason: HOLD }],
+  });
+  t.is(validate([ca, held], { unit }).is, 'revoked');
+  t.is(validate([ca, held, new Holder('CA').crl(CURRENT)], { unit }).is, 'revoked');
+  t.is(validate([ca, held, clean], { unit }).is, 'expired');
+});
+
+test('a certificate needs no list if it says so, or if it names none and is among the roots', (t) => {
+  const { root, ca } = world();
+  const NO_REV_AVAIL = '2.5.29.56=DER:0500';
+  const unlisted = ca.issueUnit('Unit', { extensions: [...UNIT, NO_REV_AVAIL] });
+  const silent = ca.issueUnit('Unit');
+  const revokingOne = (holder: Holder) => ca.crl({ ...CURRENT, revoked: [{ holder, at: STAMPED }] });
+  t.is(validate([ca], { unit: unlisted }).is, 'valid');
+  t.is(validate([ca, revokingOne(unlisted)], { unit: unlisted }).is, 'revoked');
+  t.is(validate([ca], { unit: silent }).is, 'unknown');
+  t.like(validate([], { unit: silent, roots: [silent] }), { is: 'valid', knownAt: null });
+  t.is(validate([ca, revokingOne(silent)], { unit: silent, roots: [silent] }).is, 'revoked');
+  const unlistedCa = ca.issue('Lower CA', { extensions: [...AUTHORITY, NO_REV_AVAIL] });
+  const below = { unit: unlistedCa.issueUnit('Unit'), roots: [root] };
+  t.like(validate([ca, unlistedCa, unlistedCa.crl(CURRENT)], below), unclearedOf('Lower CA'));
 });

@@ -5,33 +5,19 @@
 
 import { createHash } from 'node:crypto';
 import { p256 } from '@noble/curves/nist.js';
-import { bytesOf } from '#base/bytes.js';
 import { posixSeconds, type PosixSeconds } from '#base/calendar.js';
-import { bitString, DerReader, encode, Tag } from '#base/der.js';
+import { bitString, DerReader } from '#base/der.js';
 import { DAY, DAY_S } from '#base/time/types.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { optIn, publishedEvidence } from '../../evidence/coverage.js';
 import { LongLog } from '../../evidence/long-log.js';
+import { redated } from '../../evidence/ocsp-dates.js';
 import { AUTHORITY, Holder, RESPONDER, type Revoked } from '../../evidence/openssl-ca.js';
 import { invoiceOf } from '../../verifier/validity.js';
-import { fieldAt, signedPartOf, signedWith, withFields, type Path } from './der-fields.js';
+import { fieldAt, signedPartOf, withFields, type Path } from './der-fields.js';
 import { withCompressedKey } from './served-tsa.js';
 
 const KEY_BITS: Path = [0, 6, 1];
-const RESPONSE_DATA: Path = [1, 0, 1, 0, 0];
-
-const generalizedTime = (at: PosixSeconds): Uint8Array =>
-  encode(Tag.generalizedTime, bytesOf(new Date(1000 * at).toISOString().replaceAll(/[-:T]|\.000/g, '')));
-
-/** OpenSSL dates a response by this machine's clock. The result is current for a day from `at`. */
-export function redated(response: Uint8Array, at: PosixSeconds, signer: Holder): Uint8Array {
-  const produced = withFields(response, [...RESPONSE_DATA, 1], generalizedTime(at));
-  const begun = withFields(produced, [...RESPONSE_DATA, 2, 0, 2], generalizedTime(at));
-  return signedWith(
-    withFields(begun, [...RESPONSE_DATA, 2, 0, 3, 0], generalizedTime(at + DAY_S)),
-    signer.key,
-  );
-}
 
 /** An ECDSA signature verifies under two keys. Anybody can compute the second one, although nobody can sign with it. */
 export function withSiblingKey(issuer: Holder, { certificate }: Holder): Uint8Array {
@@ -73,7 +59,7 @@ export async function makeRevocationWorld() {
   const stolen = { at: stampedAt, reason: 'keyCompromise' };
   const held = { holder: unit, at: stampedAt, reason: 'holdInstruction,holdInstructionReject' };
   const ocsp = (holder: Holder, status: Omit<Revoked, 'holder'> | undefined, signer: Holder): Uint8Array =>
-    redated(ca.ocsp(holder, status, signer), current.from, signer);
+    redated(ca.ocsp(holder, status, signer), signer, current);
   return {
     invoice,
     date: new Date(1000 * now),

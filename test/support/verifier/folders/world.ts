@@ -5,8 +5,9 @@
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { DAY_S, MINUTE, NS_PER_S } from '#base/time/types.js';
-import { redated, withSiblingKey } from '../../answers/adding-up/revocation-world.js';
+import { withSiblingKey } from '../../answers/adding-up/revocation-world.js';
 import { startCaServer } from '../../evidence/ca-server.js';
+import { redated } from '../../evidence/ocsp-dates.js';
 import { evidenceFileOf, optIn, publishedEvidence, recordDueDays } from '../../evidence/coverage.js';
 import { LongLog } from '../../evidence/long-log.js';
 import { AUTHORITY, Holder, UNIT } from '../../evidence/openssl-ca.js';
@@ -120,7 +121,7 @@ function makeRevocationData({ root, ca, namesake, units }: ReturnType<typeof mak
     /** It lists nothing, and has not ended. */
     crlBeforeTheft: ca.crl(early),
     /** The CA's responder has not heard of the theft. */
-    cleanResponse: redated(ca.ocsp(units.revoked), checkDay, ca),
+    cleanResponse: redated(ca.ocsp(units.revoked), ca, { from: checkDay, until: checkDay + DAY_S }),
     forgedCleanCrl: namesake.crl({ from: checkDay, until }),
     forgedRevocation: namesake.crl({ ...current, revoked: stolen(units.audited, units.unaudited) }),
     caWithSiblingKey: withSiblingKey(ca, units.revoked),

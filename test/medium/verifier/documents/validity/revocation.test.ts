@@ -10,7 +10,7 @@ import { DAY, DAY_S, NS_PER_S } from '#base/time/types.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { Verifier } from '#verifier/index.js';
-import { MAX_CRL_BYTES } from '#evidence/validity/crl.js';
+import { MAX_OF_ZIP } from '#evidence/validity/containers.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
 import { Holder, inPem, RESPONDER, type Revoked } from '../../../../support/evidence/openssl-ca.js';
@@ -135,15 +135,15 @@ test("a token gets no Yes while the reader's CRL lists its unit, and the certifi
   t.like(await answerWith(crl({ reason: 'superseded' })), { answer: 'yes' });
   t.like(await answerWith(crl({ reason: 'superseded', at: stampedAt })), { answer: 'notShown' });
   const forged = new Holder('CA').crl({ ...current, revoked: [{ holder: unit, at: stampedAt }] });
-  t.like(await answerWith(forged, ca.certificate), { answer: 'yes' });
+  t.like(await answerWith(forged, ca.certificate), { answer: 'notShown', next: 'review' });
   // A response carries the certificate of its signer.
   t.like(await answerWith(ca.ocsp(unit, { at: stampedAt })), { answer: 'inDoubt' });
 });
 
-test('a loose CRL that lists the unit, and lacks the certificate of its CA, leaves the Yes and warns', async (t) => {
+test('a loose CRL that lists the unit, and lacks the certificate of its CA, leaves the Yes and demands a review', async (t) => {
   const { ca, invoice, crl, current, ask } = await makeWorld(t, false);
   const said = await ask(invoice, { 'ca.crl': crl() });
-  t.like(said, { ...YES, warnings: [{ code: 'unverifiedRevocation' }] });
+  t.like(said, { answer: 'yes', next: 'review', exitCode: 6, warnings: [{ code: 'unverifiedRevocation' }] });
   t.not(said.banner.tone, 'good');
   t.deepEqual((await ask(invoice, { 'ca.crl': ca.crl(current) })).warnings, []);
 });
@@ -162,17 +162,21 @@ test('a unit that was retired after the token raises no warning, even without th
 });
 
 test("a sender's files cannot crowd out the reader's CRL", async (t) => {
-  const { ca, invoice, proof, crl, question } = await makeWorld(t, false);
-  // Text may surround the blocks of such a file, and counts towards the limit.
-  const junk = Buffer.alloc(MAX_CRL_BYTES, ' ');
+  const { ca, invoice, proof, crl, current, question } = await makeWorld(t, false);
+  // Text may surround the blocks of such a file.
+  const junk = Buffer.alloc(MAX_OF_ZIP.bytes, ' ');
   junk.write(ca.pem);
-  const flood = Object.fromEntries([1, 2, 3, 4].map((n) => [`a${n}.crt`, junk]));
-  const files = { ...flood, 'b.pdf': invoice, 'b.pdf.proof': proof, 'z.crl': crl() };
-  const results = (await checkFiles(t, files, question, ['-o', 'json'])).documents();
-  t.like(
-    results.find(({ file }) => file.endsWith('b.pdf')),
-    { answer: 'notShown', reasonCodes: ['CHECK_WITH_CA_FILES', 'TOO_MUCH_VALIDATION_DATA'] },
-  );
+  const flood = zipOf([
+    ['1.crt', junk],
+    ['2.crt', ca.certificate],
+  ]);
+  const answersWith = async (list: Uint8Array) => {
+    const files = { 'a.zip': flood, 'b.pdf': invoice, 'b.pdf.proof': proof, 'z.crl': list };
+    const results = (await checkFiles(t, files, question, ['-o', 'json'])).documents();
+    return Object.fromEntries(results.map(({ file, answer }) => [file, answer]));
+  };
+  t.deepEqual(await answersWith(crl()), { 'b.pdf': 'inDoubt', 'a.zip/2.crt': 'unreadable' });
+  t.deepEqual(await answersWith(ca.crl(current)), { 'b.pdf': 'yes', 'a.zip/2.crt': 'unreadable' });
 });
 
 test('data in a document counts for that document, and a loose file for all, without a result of its own', async (t) => {

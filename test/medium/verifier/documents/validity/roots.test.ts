@@ -1,6 +1,6 @@
 /** Tests the answers for stamps of TSAs that no TAA audits, which are validated against the user's root certificates. OpenSSL acts as the CA. */
 
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
@@ -29,7 +29,10 @@ const CURRENT = { from: NOW - DAY_S, until: NOW + DAY_S };
 
 const world = lazily(() => {
   const root = new Holder('Root');
-  const unit = root.issueUnit('Supplier TSA', { until: date('2035-01-01') });
+  const unit = root.issueUnit('Supplier TSA', {
+    until: date('2035-01-01'),
+    extensions: [...UNIT, 'crlDistributionPoints=URI:http://ca.invalid/root.crl'],
+  });
   return { root, unit, crl: root.crl(CURRENT), question: { now: NOW, roots: bytesOf(root.pem) } };
 });
 
@@ -70,7 +73,7 @@ test('a stamp that is not Valid names the cause', async (t) => {
   t.like(unknown, {
     answer: 'notShown',
     next: 'fetchEvidence',
-    reasonCodes: ['ADD_CRL', 'REVOCATION_UNKNOWN'],
+    reasonCodes: ['ADD_CRL', 'USE_FETCH_CRLS', 'REVOCATION_UNKNOWN'],
   });
   t.regex(unknown.note, /revoked/);
   const expired = await ask(withStore(invoice, crl), { now: date('2036-01-01') });
@@ -84,9 +87,18 @@ test('a stamp that is not Valid names the cause', async (t) => {
     reasonCodes: ['TSA_KEY_REVOKED'],
     exitCode: 6,
   });
-  const fresh = await ask(withStore(await invoiceOf(unit, NOW), crl));
-  t.like(fresh, { answer: 'notShown', next: 'wait', reasonCodes: ['ADD_CRL_AFTER', 'REVOCATION_UNKNOWN'] });
-  t.regex(fresh.askAgainAt ?? '', /^2024-06-02T00:00:00/);
+});
+
+test('a stamp is Valid on its own day, and each output says as of when revocation is known', async (t) => {
+  const { root, unit, question } = world();
+  const yearly = root.crl({ from: date('2024-02-03T04:05:06Z'), until: date('2025-02-01') });
+  const files = { 'a.pdf': await invoiceOf(unit, NOW), 'root.crl': yearly };
+  const said = await askEverywhere(t, files, question);
+  t.like(said, { answer: 'valid', exitCode: 0, revocationKnownAt: '2024-02-03T04:05:06.000000000Z' });
+  const report = join(directoryFor(t), 'report.html');
+  const line = await checkFiles(t, files, question, ['-o', 'wide', '--report', report]);
+  const csv = await checkFiles(t, files, question, ['--csv']);
+  for (const text of [line.out, readFileSync(report, 'utf8'), csv.out]) t.regex(text, /2024-02-03.04:05:06/);
 });
 
 test('a token without certificates is Valid once the reader adds them as files, and no such file is a root', async (t) => {
@@ -249,7 +261,7 @@ test('a CRL whose download has failed is refused by its name, and not taken for 
     writeFileSync(named, contents);
     const { code, err } = await checkFiles(t, files, question, ['--evidence', named]);
     t.is(code, 2);
-    t.regex(err, /ca\.crl holds no certificate, CRL or OCSP response/);
+    t.regex(err, /ca\.crl: the file holds no certificate, CRL or OCSP response/);
   }
 });
 
