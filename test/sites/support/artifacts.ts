@@ -78,8 +78,8 @@ async function pack(
   ]);
 }
 
-const packageIn = (folder: string): string =>
-  join(folder, readdirSync(folder).find((name) => name.endsWith('.deb')) ?? 'no package');
+const packageIn = (folder: string, ending = '.deb'): string =>
+  join(folder, readdirSync(folder).find((name) => name.endsWith(ending)) ?? 'no package');
 
 /** Fetches the packages that a release needs, and that this checkout no longer has. */
 async function addDroppedPackages(source: string): Promise<void> {
@@ -108,7 +108,16 @@ export async function releasedPackage(release: Release = LAST_RELEASE): Promise<
 
 /** Makes the next call of `currentPackage` pack the checkout as it is now. */
 export function discardCurrentPackages(): void {
-  for (const name of ['taad', 'taa-agent']) rmSync(join(CACHE, name), { recursive: true, force: true });
+  for (const name of ['taad', 'taa-agent', 'tarball'])
+    rmSync(join(CACHE, name), { recursive: true, force: true });
+}
+
+/** The folder of the Node that this checkout needs. */
+export const currentNode = (): Promise<string> => packagedNode(Number.parseInt(OLDEST_NODE, 10));
+
+export async function currentTarball(): Promise<string> {
+  const script = join(checkout, 'scripts/pack-release.js');
+  return packageIn(await cached('tarball', (folder) => run([process.execPath, script, folder])), '.tgz');
 }
 
 export const currentPackage = async (name: 'taad' | 'taa-agent'): Promise<string> =>

@@ -33,11 +33,11 @@ function machinesFor(command: string): number {
 const newMember = (): number =>
   PACKAGE + commandsBetween('members.md', 'Add a site', '5. Send out the NTP keys').length + APPROVAL;
 
-test('three sites are installed with 29 commands', (t) => {
+test('three sites are installed and checked with 31 commands', (t) => {
   const commands = commandsBetween('operator.md', 'Install', 'Without the package');
   t.is(
     commands.reduce((sum, command) => sum + machinesFor(command), 0),
-    29,
+    31,
   );
 });
 

@@ -93,7 +93,7 @@ test('wrong settings are refused with their line', (t) => {
 test('a new node inherits the settings and files of the former one, at its own address', (t) => {
   const configuration = settingsOf(
     t,
-    example.replace('7404', '7404, ntp: 192.0.2.1:7405').replace('smtp.account', '/srv/mail'),
+    example.replace('0.0.0.0:7405', '192.0.2.1:7405').replace('smtp.account', '/srv/mail'),
   ).configuration;
   const files = new Map([['notices.smtp.accountFile', Buffer.from('secret')]]);
   const inherited = inheritSettings(
