@@ -245,6 +245,8 @@ test.serial('joining.md: a TSA joins, and its gate opens', async (t) => {
   const HASH = hashIn(await joining.type(office, '--certificate', { FINGERPRINT }), 'genesis');
   // The machines reach no mail server, so a notice to this address would wait.
   await office.run(filled(joining.read('subscriber set'), { ' --email ops@stamps.example': '' }));
+  for (const consent of commandsOf(joining.read('coverage enable'))) await order(consent);
+  t.regex(await joining.type(office, 'client ntp-keys'), /^server 192\.0\.2\.1 port 7405 /m);
   await office.carry('.', 'tsa-1.enrolment', tsa, '.');
   await tsa.run(joining.read('taa-agent enrol').replace(/[\da-f]{64}/, HASH));
   await joining.type(tsa, 'makestep');
@@ -264,6 +266,18 @@ test.serial('joining.md: a document is stamped through the gate', async (t) => {
   await sleep(1_000);
   t.regex(await joining.type(tsa, 'openssl ts -query'), /^Verification: OK$/m);
   await tsa.carry('.', 'document.pdf document.tsr', office, 'documents');
+});
+
+test.serial('subscriber.md: a person of the subscriber gets an account, and sees the TSA', async (t) => {
+  // The keeper's machine stands in for the subscriber's, because the spare's key lies in a folder of its own.
+  await keeper.run(block('tsa/subscriber.md', 'person request'));
+  await keeper.carry('.', 'acme-1.csr', authority, '.');
+  await authority.run(filled(block('people.md', 'ca enrol'), { sven: 'acme-1' }));
+  await authority.carry('.', 'answers/acme-1.crt', office, '.');
+  await order(inlineCommand('tsa/subscriber.md', 'taactl person register'));
+  await authority.carry('answers', 'acme-1.enrolment', keeper, '.');
+  const enrolment = filled(block('tsa/subscriber.md', 'person enrol'), { $HASH: await publishedHash() });
+  t.regex(await keeper.run(enrolment), /^tsa-1 /m);
 });
 
 test.serial(
@@ -542,7 +556,10 @@ test.serial('every block of the four guides was typed, except those for other si
     'restic forget', // storage that only appends
     'chown -R taa-agent:', // a restored agent, whose store test/slow/agent/lost-records.test.ts restores
     '--authority lab-data', // a laboratory
-    'client ntp-keys', // nodes that serve NTP, as in ./options.test.ts and test/slow/agent/guide.test.ts
+    'tar -xzf', // the tarball, as in ./tarball.test.ts
+    'useradd', // the same
+    'staging-clock.sh', // a staging cluster, as in ./tarball.test.ts
+    'notice test', // a mail server, as in ./tarball.test.ts
   ];
   const omitted = [operator, backup, joining, agent].flatMap((reader) => reader.omitted);
   t.deepEqual(
