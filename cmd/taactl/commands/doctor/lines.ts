@@ -6,6 +6,7 @@ import { deviceAdvice, type AdviceFor, gapAdvice, gapMessages } from '#console/v
 import { flat, textOf, type Child } from '#console/view/html.js';
 import { messages as overviewMessages } from '#console/view/overview/messages.js';
 import { kindsOf, type DeviceTrouble } from '#operations/cluster-client/device-troubles.js';
+import { joinAlike } from '#operations/operator/doctor/alike.js';
 import type { DoctorFinding } from '#operations/operator/doctor/finding.js';
 import type { Cause } from '#operations/operator/doctor/folding.js';
 import type { Summary } from '#operations/operator/doctor/summary.js';
@@ -32,28 +33,32 @@ const linesOf = (advice: Child): readonly string[] =>
     .join('')
     .split(/ ?\n/);
 
-/** What several nodes say alike is one line. */
-function lineOf({ state, message, absence, title, remedy, detail }: Shown, all: readonly Shown[]): string {
+/** @param alike what several nodes say with this message */
+function lineOf(alike: readonly [Shown, ...Shown[]], message: string): string {
+  const [{ state, absence, title, remedy, detail }] = alike;
   if (absence !== undefined)
     return paragraph(
       `${title.en}.`,
       ...(absence === 'hidden' ? [detail.en] : []),
       ...remedy.en.replaceAll('`', '').split('\n'),
     );
-  const names = new Set(
-    all.filter((other) => other.message === message).map(({ node }) => node ?? 'cluster'),
-  );
+  const names = new Set(alike.map(({ node }) => node ?? 'cluster'));
   return paragraph(`${[...names].join(', ')}: ${prefixes[state]}${message}`);
 }
 
 /** Each line is there once, with the areas that it concerns. */
 export function findingLines(findings: readonly Shown[]): ReadonlyMap<string, readonly Area[]> {
-  const lines = new Map<string, readonly Area[]>();
-  for (const finding of findings) {
-    const line = lineOf(finding, findings);
-    lines.set(line, [...new Set([...(lines.get(line) ?? []), finding.area])]);
-  }
-  return lines;
+  // The title of a missing node names that node, so it keeps a line of its own.
+  const said = findings.map((one) => ({
+    ...one,
+    text: one.absence === undefined ? one.message : one.title.en,
+  }));
+  return new Map(
+    joinAlike(said).map(({ statements, text }) => [
+      lineOf(statements, text),
+      [...new Set(statements.map(({ area }) => area))],
+    ]),
+  );
 }
 
 export function troubleLine(

@@ -1,13 +1,19 @@
 /** Merges the messages of `taactl doctor` that have the same title, so that a fault of three nodes is reported once, with one remedy. */
 
 import type { FindingGroup } from '#reporting/diagnosis/finding-group.js';
+import { groupsOf, joinAlike } from './alike.js';
 import type { Cause } from './folding.js';
 
 const distinct = <T>(items: readonly T[]): readonly T[] => [...new Set(items)];
 
-/** No group is empty, which the type of `Map.groupBy` does not say. */
-const groupsOf = <T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] =>
-  [...Map.groupBy(items, keyOf).values()] as [T, ...T[]][];
+/** @param causes whose details are the same in Japanese */
+const joinDetails = (causes: readonly Cause[]): FindingGroup['details'] =>
+  joinAlike(causes.map(({ node, detail }) => ({ node, text: detail.en, detail }))).map(
+    ({ statements, text }) => ({
+      nodes: distinct(statements.flatMap(({ node }) => node ?? [])),
+      says: { ...statements[0].detail, en: text },
+    }),
+  );
 
 /** @param causes of one severity */
 export const groupCauses = (causes: readonly Cause[]): readonly FindingGroup[] =>
@@ -26,9 +32,6 @@ export const groupCauses = (causes: readonly Cause[]): readonly FindingGroup[] =
         group.flatMap(({ consequences }) => consequences),
         (one) => one.title.en,
       ).map(([first]) => first.title),
-      details: groupsOf(told, ({ detail }) => detail.en).map((same) => ({
-        nodes: distinct(same.flatMap(({ node }) => node ?? [])),
-        says: same[0].detail,
-      })),
+      details: groupsOf(told, ({ detail }) => detail.ja).flatMap(joinDetails),
     };
   });

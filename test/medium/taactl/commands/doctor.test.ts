@@ -169,6 +169,21 @@ test('every area of doctor has a fault that turns it, and no other, into a probl
     }
 });
 
+test('a finding of several nodes is printed once, with the figure of each node', async (t) => {
+  const { doctor, first } = await healthyNodes(t);
+  const saying = (jump: string, tsa: string) => ({
+    warnings: [`the reference has jumped by ${jump}; wait 10 s`, `${tsa} is slow`],
+    warningSubjects: ['CLOCK_REFERENCE_JUMPED', 'CLOCK_REFERENCE_JUMPED'],
+  });
+  const status = first.backend.admin.status();
+  first.backend.admin.status = () => ({ ...status, ...saying('+201.3 ms', 'tsa-9') });
+  for (const language of ['en', 'ja']) {
+    const { out } = await doctor({ status: saying('-990 µs', 'tsa-7') }, '--language', language);
+    t.regex(out, /n1, n2: the reference has jumped by \+201\.3 ms \/ -990 µs; wait 10 s$/m);
+    t.regex(out, /n1: tsa-9 is slow\n.*n2: tsa-7 is slow/);
+  }
+});
+
 test('doctor counts the leases, notes what single TSAs lack, and calls no site ok that no TSA has tried', async (t) => {
   const { doctor, first } = await healthyNodes(t);
   const status = first.backend.admin.status();
