@@ -45,6 +45,11 @@ export class Archive {
     return existsSync(join(this.#root, 'geneses'));
   }
 
+  /** The cache of revocation lists. Unlike the other files, these are replaced. */
+  get crlFolder() {
+    return join(this.#root, 'crls');
+  }
+
   /** @param {Status} status */
   ids(status) {
     const folder = join(this.#root, status);

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Verifier } from 'taa/verify';
 import { idOf } from './archive.mjs';
+import { cachingCrlsIn } from './crls.mjs';
 
 /** @typedef {import('taa/verify').SentDocument} SentDocument */
 /** @typedef {import('./archive.mjs').Archive} Archive */
@@ -31,9 +32,11 @@ function readerOf(address) {
  * A service opens one verifier at its start, and keeps it.
  * @param {{ address: string, fingerprint: string }[]} taas as each TAA publishes them, from your own configuration
  * @param {Archive} archive
+ * @param {Uint8Array[]} roots files of root certificates, under which the stamps of TSAs without a TAA count too
  */
-export async function openVerifier(taas, archive) {
+export async function openVerifier(taas, archive, roots = []) {
   const verifier = await Verifier.open({
+    ...(roots.length > 0 && { roots, fetchCrl: cachingCrlsIn(archive.crlFolder) }),
     taas: taas.map(({ address, fingerprint }) => ({
       fingerprint,
       read: readerOf(address),
@@ -50,8 +53,8 @@ const statuses = /** @type {const} */ ({
   none: 'accepted',
   wait: 'pending',
   review: 'held',
-  // Only a verifier with `roots` gives this step. This service accepts audited clocks only.
-  unaudited: 'returned',
+  // Only a verifier with `roots` gives this step. A service that accepts only audited clocks gives no roots.
+  unaudited: 'accepted',
   fetchEvidence: 'pending',
   fetchLists: 'pending',
   askForProof: 'returned',
@@ -59,14 +62,16 @@ const statuses = /** @type {const} */ ({
 });
 
 /**
- * A review can end the hold on a document, but cannot make its date final.
+ * A review can end the hold on a document, but cannot make its date final. Nor can a valid stamp do that for
+ * the other documents of its ZIP file.
  * @param {import('taa/verify').DocumentAnswer} result
  * @param {boolean} isReviewed
  */
 export function chooseStatus(result, isReviewed) {
-  if (result.next !== 'review' || !isReviewed) return statuses[result.next];
+  const status = result.next === 'review' && isReviewed ? 'accepted' : statuses[result.next];
+  if (status !== 'accepted') return status;
   const isFinal = [result, ...result.contents].every(({ answer }) =>
-    ['yes', 'yesWithoutInterlock'].includes(answer),
+    ['yes', 'yesWithoutInterlock', 'valid'].includes(answer),
   );
   return isFinal ? 'accepted' : 'pending';
 }

@@ -9,7 +9,7 @@ import { openVerifier, takeIn } from './intake.mjs';
 import { runNightly } from './nightly.mjs';
 import { parseQuarter, reportQuarter } from './report.mjs';
 
-const USAGE = `usage: main.mjs (--taa ADDRESS --fingerprint HEX)... --archive FOLDER [--now DATE] TASK
+const USAGE = `usage: main.mjs (--taa ADDRESS --fingerprint HEX)... [--roots FILE]... --archive FOLDER [--now DATE] TASK
 TASK is DOCUMENT..., or --nightly, or --report NAME.html --quarter FIRST-MONTH [--language ja], as in --quarter 2026-10`;
 const exitCodes = { usage: 2, withdrawn: 4, unchecked: 6 };
 
@@ -18,6 +18,7 @@ const { values, positionals: paths } = parseArgs({
   options: {
     taa: { type: 'string', multiple: true, default: [] },
     fingerprint: { type: 'string', multiple: true, default: [] },
+    roots: { type: 'string', multiple: true, default: [] },
     archive: { type: 'string' },
     nightly: { type: 'boolean', default: false },
     report: { type: 'string' },
@@ -52,7 +53,8 @@ if (paths.length === 0 && !archive.exists) {
   process.exit(exitCodes.usage);
 }
 const taas = values.taa.map((address, i) => ({ address, fingerprint: values.fingerprint[i] }));
-const verifier = await openVerifier(taas, archive).catch((error) => {
+const roots = values.roots.map((path) => readFileSync(path));
+const verifier = await openVerifier(taas, archive, roots).catch((error) => {
   if (!(error instanceof TrustError)) throw error;
   console.error(error.message);
   process.exit(error.code === 'GENESIS_UNAVAILABLE' ? exitCodes.unchecked : exitCodes.usage);

@@ -8,7 +8,7 @@ import { chooseStatus, takeIn } from './intake.mjs';
 
 /**
  * `withdrawn`: an accepted document has lost its Yes. `unchecked`: no current evidence says whether it still has its Yes.
- * `held`: a person must look at the signs of an edit. `renew`: the TSA's certificate ends soon, or has ended.
+ * `held`: a person must look at a sign of an edit or of a revocation. `renew`: the TSA's certificate ends soon, or has ended.
  * @typedef {object} Finding
  * @property {import('./archive.mjs').Status | 'withdrawn' | 'unchecked' | 'held' | 'renew'} status
  * @property {string} id
@@ -46,8 +46,8 @@ export async function* runNightly(verifier, archive, now) {
  * @param {import('taa/verify').FileAnswer} result
  */
 const lacksEvidence = ({ answer, next }) =>
-  ['yes', 'yesWithoutInterlock', 'provisional', 'noEvidence'].includes(answer) ||
-  (answer === 'notShown' && ['fetchEvidence', 'fetchLists'].includes(next));
+  ['yes', 'yesWithoutInterlock', 'provisional', 'valid', 'noEvidence'].includes(answer) ||
+  (answer === 'notShown' && ['fetchEvidence', 'fetchLists', 'review'].includes(next));
 
 /**
  * @param {Verifier} verifier

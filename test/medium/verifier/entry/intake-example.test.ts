@@ -5,9 +5,14 @@ import { basename, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { parse } from 'csv-parse/sync';
 import { bytesOf } from '#base/bytes.js';
+import { DAY_S } from '#base/time/types.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { directoryFor } from '../../../support/directory-for.js';
+import { startCaServer } from '../../../support/evidence/ca-server.js';
 import { evidenceFileOf, publishedEvidence } from '../../../support/evidence/coverage.js';
+import { Holder, UNIT } from '../../../support/evidence/openssl-ca.js';
+import { opensslTest } from '../../../support/openssl.js';
+import { stampedText } from '../../../support/verifier/audited-unit.js';
 import { replaced, sample } from '../../../support/verifier/documents/documents.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
 import { MemoryFolder } from '../../../support/verifier/entry/memory-folder.js';
@@ -213,3 +218,36 @@ test.serial('the intake checks and reports a folder as release 0.17.0 stored it'
   t.deepEqual(await run('--nightly'), { code: 0, lines: [], stderr: '' });
   t.deepEqual(await report(), { code: 0, results: ['請求書.txt: Yes'] });
 });
+
+opensslTest(
+  'with roots, the intake accepts an unaudited stamp, caches its CRL, and names it after a revocation',
+  async (t) => {
+    const { cwd, tsa, run } = await startService(t, ['a.txt']);
+    const server = await startCaServer(t);
+    const root = new Holder('Root');
+    const unit = root.issueUnit('Unit', {
+      extensions: [...UNIT, `crlDistributionPoints=URI:${server.address}/root.crl`],
+    });
+    const now = Math.floor(tsa.now.getTime() / 1000);
+    const files = { ...stampedText(unit, now, [unit], 'b.txt'), 'roots.pem': bytesOf(root.pem) };
+    for (const [name, bytes] of Object.entries(files)) writeFileSync(join(cwd, name), bytes);
+    const withRoots = (...words: string[]) => run('--roots', 'roots.pem', ...words);
+    const ageCache = (): void => {
+      const folder = join(cwd, 'archive', 'crls');
+      for (const name of readdirSync(folder)) utimesSync(join(folder, name), 0, 0);
+    };
+    t.deepEqual((await run('b.txt')).lines, ['b.txt: returned']);
+    t.deepEqual((await withRoots('b.txt')).lines, ['b.txt: pending']);
+    const current = { from: now - DAY_S, until: now + DAY_S };
+    server.files.set('/root.crl', root.crl(current));
+    t.deepEqual((await withRoots('--nightly')).lines, ['b.txt: accepted']);
+    server.requests.length = 0;
+    t.like(await withRoots('--nightly'), { code: 0 });
+    t.deepEqual(server.requests, []);
+    ageCache();
+    server.files.clear();
+    t.like(await withRoots('--nightly'), { code: 0 }, 'the copy stands in for the server');
+    server.files.set('/root.crl', root.crl({ ...current, revoked: [{ holder: unit, at: now }] }));
+    t.like(await withRoots('--nightly'), { code: 4, lines: ['b.txt: withdrawn'] });
+  },
+);
