@@ -2,7 +2,7 @@
 
 import { explainRefusal } from '#evidence/messages/render.js';
 import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
-import { maxBytesOf } from '../fetching/revocation-source.js';
+import { maxBytesOf, type KeptRevocations } from '../fetching/revocation-source.js';
 import { readRootsFiles } from '../examination/roots-files.js';
 import { readBody } from '../fetching/response.js';
 import { unlessStalled } from '../fetching/stall.js';
@@ -28,7 +28,17 @@ export function readCertificateOptions(settings: VerifierSettings): CertificateO
       fetch: (address, kind) => download(fetch, address, maxBytesOf[kind]),
       // The caller's function may be a plain `fetch`.
       isGuarded: false,
+      kept: keptInMemory(),
     },
+  };
+}
+
+/** It grows only by the verified revocation of a certificate under the caller's roots. */
+function keptInMemory(): KeptRevocations {
+  const lists = new Map<string, Uint8Array>();
+  return {
+    read: (key) => Promise.resolve(lists.get(key) ?? null),
+    write: (key, list) => Promise.resolve(void lists.set(key, list)),
   };
 }
 

@@ -84,7 +84,7 @@ export interface FileAnswer {
   readonly taa: { readonly name: string; readonly hash: string } | null;
   /** The answer says nothing of what became known after this. */
   readonly knownAt: string | null;
-  /** Signs of an edit before the stamp, and the like. They change no answer, but a sign of an edit makes `next` `review`. */
+  /** Signs of an edit before the stamp, or of a revocation. They change no answer, but can make `next` `review` or `fetchEvidence`. */
   readonly warnings: readonly DocumentWarning[];
 }
 

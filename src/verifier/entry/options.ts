@@ -17,7 +17,7 @@ export type ReadPublished = (
 /**
  * Fetches an HTTP address by GET, as `fetch` does. The address is that of a CRL, an OCSP request or the certificate of a CA, and comes from
  * a certificate with a valid path to one of your roots. Return the response, or the contents of the file. Throw if the server fails.
- * Each check asks once for each address, so cache what you fetch, and never replace a CRL by an older one.
+ * Each check asks once for each address, so cache what you fetch. The verifier itself remembers each revocation that it has verified.
  */
 export type FetchCrl = (
   address: string,

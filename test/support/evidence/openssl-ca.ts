@@ -46,6 +46,8 @@ export interface CrlOptions {
   readonly extensions?: readonly string[];
   /** The number of other certificates that it lists. */
   readonly others?: number;
+  /** By default `sha256`. */
+  readonly digest?: string;
 }
 
 let folder: string | undefined;
@@ -145,7 +147,7 @@ export class Holder {
   }
 
   /** In DER. */
-  crl({ from, until, revoked = [], extensions = [], others = 0 }: CrlOptions): Uint8Array {
+  crl({ from, until, revoked = [], extensions = [], others = 0, digest = 'sha256' }: CrlOptions): Uint8Array {
     const lines = [
       ...revoked.map((one) => indexLine(one.holder.fields.serial, one)),
       ...Array.from({ length: others }, (_, i) =>
@@ -156,7 +158,7 @@ export class Holder {
     const dates = ['-crl_lastupdate', stamp(from), '-crl_nextupdate', stamp(until)];
     const pem = openssl(files, [
       ...['ca', '-gencrl', '-config', 'cnf', '-cert', 'ca', '-keyfile', 'ca.key'],
-      ...['-crlexts', 'extensions', '-out', 'out', ...dates],
+      ...['-crlexts', 'extensions', '-md', digest, '-out', 'out', ...dates],
     ]);
     return Buffer.from(pem.toString().replaceAll(/^-----.*/gm, ''), 'base64');
   }

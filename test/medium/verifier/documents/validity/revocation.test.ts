@@ -12,8 +12,9 @@ import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { Verifier } from '#verifier/index.js';
 import { MAX_OF_ZIP } from '#evidence/validity/containers.js';
 import { directoryFor } from '../../../../support/directory-for.js';
+import { startCaServer } from '../../../../support/evidence/ca-server.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
-import { Holder, inPem, RESPONDER, type Revoked } from '../../../../support/evidence/openssl-ca.js';
+import { Holder, inPem, RESPONDER, UNIT, type Revoked } from '../../../../support/evidence/openssl-ca.js';
 import { opensslTest as test } from '../../../../support/openssl.js';
 import { taactl } from '../../../../support/taactl/run.js';
 import { onDate } from '../../../../support/today.js';
@@ -31,9 +32,9 @@ import { optIn, publishedEvidence } from '../../../../support/evidence/coverage.
 import { requestFor } from '../../../../support/verifier/documents/documents.js';
 
 /** An invoice is stamped by one unit, and a minute later by a second. Three days later, the CA revokes. */
-async function makeWorld(t: ExecutionContext, records: boolean) {
+async function makeWorld(t: ExecutionContext, records: boolean, extensions: readonly string[] = []) {
   const ca = new Holder('CA');
-  const unit = ca.issueUnit('Unit');
+  const unit = ca.issueUnit('Unit', { extensions: [...UNIT, ...extensions] });
   const second = ca.issueUnit('Second unit');
   const log = new LongLog();
   const clock = (): number => posixSeconds(log.cluster.now as never, 37);
@@ -315,4 +316,54 @@ test('a revocation counts against the Yes of a published evidence file too', asy
   const files = { 'a.pdf': invoice, 'tsa.evidence': await publishedEvidence(log) };
   t.like(await askEverywhere(t, files, question), YES);
   t.like(await askEverywhere(t, { ...files, 'ca.crt': ca.certificate, 'ca.crl': crl() }, question), IN_DOUBT);
+});
+
+test('a revocation sends no token back while its record may be unpublished, unless the token is from the future', async (t) => {
+  const { ca, unit, log, crl } = await makeWorld(t, true);
+  const files = { 'tsa.evidence': await publishedEvidence(log), 'ca.crt': ca.certificate };
+  const now = posixSeconds(log.cluster.now as never, 37);
+  const askAbout = async (at: number, list: Uint8Array) =>
+    askEverywhere(
+      t,
+      { ...files, 'a.pdf': await invoiceOf(unit, at), 'ca.crl': list },
+      { now, genesis: log.genesisFile },
+    );
+  const ofToday = await askAbout(now, crl());
+  t.like(ofToday, { answer: 'inDoubt', next: 'wait', exitCode: 6 });
+  t.not(ofToday.askAgainAt, null);
+  t.like(await askAbout(now + DAY_S, crl()), IN_DOUBT);
+  t.like(await askAbout(now, crl({ reason: 'superseded' })), IN_DOUBT, 'no record would help');
+});
+
+test('the warning about a stolen key begins with the earliest date, and says if the token is younger', async (t) => {
+  const { ca, unit, log, invoice, stampedAt, crl, ask } = await makeWorld(t, true);
+  const uses = { units: [log.device], node: null, retired: null };
+  log.order({ command: 'compromiseKey', spki: unit.fields.spki, since: null, uses, reason: 'stolen' });
+  const files = { 'tsa.doubts': await log.doubtsFile(), 'ca.crt': ca.certificate };
+  const warningWith = async (list: Uint8Array) =>
+    (await ask(invoice, { ...files, 'ca.crl': list })).warnings[0]?.text ?? '';
+  t.regex(await warningWith(crl({ at: stampedAt - 1 })), /revoked as of .*younger.*reported stolen/);
+  t.regex(await warningWith(crl()), /^(?!.*younger).*revoked as of .*reported stolen/);
+});
+
+test("a certificate of the same key revokes an audited unit only with a valid path to the reader's roots", async (t) => {
+  const { ca, unit, invoice, stampedAt, current, ask } = await makeWorld(t, false);
+  const revokedTwin = (issuer: Holder): Files => {
+    const twin = issuer.issueUnit('Twin', { key: unit.key });
+    const list = issuer.crl({ ...current, revoked: [{ holder: twin, at: stampedAt }] });
+    return { 'issuer.crt': issuer.certificate, 'twin.crt': twin.certificate, 'twin.crl': list };
+  };
+  t.like(await ask(invoice, revokedTwin(ca.issue('Other CA')), ca), IN_DOUBT);
+  t.like(await ask(invoice, revokedTwin(ca.issue('Ended CA', { until: stampedAt - 1 })), ca), YES);
+  t.like(await ask(invoice, revokedTwin(ca)), YES);
+});
+
+test('a recorded token needs no CRL, even if one was to be fetched', async (t) => {
+  const server = await startCaServer(t);
+  const { invoice, proof, question } = await makeWorld(t, true, [
+    `crlDistributionPoints=URI:${server.address}/ca.crl`,
+  ]);
+  const flags = ['--fetch-crls', '--allow-private-addresses'];
+  t.is((await checkFiles(t, { 'a.pdf': invoice, 'a.pdf.proof': proof }, question, flags)).code, 0);
+  t.deepEqual(server.requests, ['GET /ca.crl']);
 });
