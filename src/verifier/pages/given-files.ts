@@ -6,7 +6,7 @@ import { looksLikeCborMap } from '#evidence/file-kinds.js';
 import { openEnvelope } from '#evidence/token/envelope.js';
 import { tokenFaults, type TokenFault } from '#evidence/token/faults.js';
 import { openFolder } from '../documents/folder.js';
-import { recall } from '../documents/memory.js';
+import { recall, type Pause } from '../documents/memory.js';
 import { baseName, isEvidenceName, isPdfName, kindByName } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { matchFolder } from '../documents/matching/matches.js';
@@ -71,9 +71,10 @@ export async function readGivenFile(file: DocumentFile): Promise<PageFile> {
 }
 
 /** `readGivenFile` for each file, in their order. */
-export async function* readGivenFiles(files: readonly DocumentFile[]): AsyncGenerator<PageFile, void> {
-  const reader = new ReadAhead(files);
+export async function* readGivenFiles(files: readonly DocumentFile[], pause: Pause): AsyncGenerator<PageFile, void> {
+  const reader = new ReadAhead(files, pause);
   for (const file of files) {
+    await pause();
     const read = await readGivenFile({ ...file, open: () => reader.open(file) });
     // A check must read the file itself, or it would miss a change.
     yield { ...read, ...file };

@@ -4,6 +4,7 @@
  */
 
 import { remembering } from '#base/caches/remember.js';
+import type { Pause } from '../documents/memory.js';
 import { bytesSource, CHUNK_BYTES, type ByteSource, type DocumentFile } from '../documents/source.js';
 
 export const FILES_AT_ONCE = 128;
@@ -19,6 +20,7 @@ export class ReadAhead {
   readonly #expected: readonly DocumentFile[];
   /** The expected files whose batch has not begun, with their positions. */
   readonly #waiting: Map<DocumentFile, number>;
+  readonly #pause: Pause;
   readonly #readWhole = remembering(
     async (_file: DocumentFile, source: ByteSource) => bytesSource(await source.read(0, source.size)),
     (file) => file,
@@ -27,7 +29,8 @@ export class ReadAhead {
   );
 
   /** @param expected the files that will probably be opened, in that order */
-  constructor(expected: readonly DocumentFile[]) {
+  constructor(expected: readonly DocumentFile[], pause: Pause) {
+    this.#pause = pause;
     this.#expected = expected;
     this.#waiting = new Map(expected.map((file, position) => [file, position]));
   }
@@ -35,7 +38,11 @@ export class ReadAhead {
   async open(file: DocumentFile): Promise<ByteSource> {
     const position = this.#waiting.get(file);
     const batch = position === undefined ? [] : this.#expected.slice(position, position + FILES_AT_ONCE);
-    for (const next of batch) if (this.#waiting.delete(next)) void this.#readIfSmall(next);
+    for (const next of batch.filter((one) => this.#waiting.delete(one))) {
+      // A browser blocks the page while it looks up the size of a file, which takes long on a network drive.
+      await this.#pause();
+      void this.#readIfSmall(next);
+    }
     const source = await file.open();
     return source.size <= CHUNK_BYTES ? this.#readWhole(file, source) : source;
   }

@@ -24,10 +24,11 @@ async function isReadable(file: DocumentFile): Promise<boolean> {
 export class RememberedFiles {
   readonly #pause: Pause;
   readonly #memories = new WeakMap<DocumentFile, FileMemory>();
-  #reader = new ReadAhead([]);
+  #reader: ReadAhead;
 
   constructor(pause: Pause) {
     this.#pause = pause;
+    this.#reader = new ReadAhead([], pause);
   }
 
   /** The same files for one check. Never throws. */
@@ -35,7 +36,8 @@ export class RememberedFiles {
     const read = files.filter((file) => this.#memories.has(file));
     for (let at = 0; at < read.length; at += FILES_AT_ONCE)
       await Promise.all(read.slice(at, at + FILES_AT_ONCE).map((file) => this.#forgetIfChanged(file)));
-    this.#reader = new ReadAhead(files.filter((file) => this.#memories.get(file)?.size == null));
+    const unread = files.filter((file) => this.#memories.get(file)?.size == null);
+    this.#reader = new ReadAhead(unread, this.#pause);
     return files.map((file) => {
       const memory = this.#memories.get(file) ?? new FileMemory(this.#pause);
       this.#memories.set(file, memory);
@@ -45,7 +47,7 @@ export class RememberedFiles {
 
   /** Call this when a check has ended. */
   forgetBytes(): void {
-    this.#reader = new ReadAhead([]);
+    this.#reader = new ReadAhead([], this.#pause);
   }
 
   async #forgetIfChanged(file: DocumentFile): Promise<void> {

@@ -336,9 +336,8 @@ async function add(documents: readonly DocumentFile[], dropped: AbortSignal): Pr
   // Files can be dropped anywhere on the page, and the answer is at its top.
   scrollTo(0, 0);
   const added: PageFile[] = [];
-  for await (const file of readGivenFiles(documents)) {
+  for await (const file of readGivenFiles(documents, pause)) {
     added.push(file);
-    await pause();
     if (isDropped()) return;
     if (run === current) progress.note(added.length);
   }
