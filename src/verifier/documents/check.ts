@@ -12,6 +12,7 @@
 
 import { isCovered } from '#evidence/answer/answer.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import { countStamps, lendable, mayBorrow, type Candidate } from './concluding/counting.js';
 import {
   isOutside,
@@ -48,6 +49,8 @@ export interface CheckedDocument {
   readonly stampsOfZip: readonly FoundStamp[];
   /** Null if the document is left out because it lies outside the period. */
   readonly result: DocumentResult | null;
+  /** The reasons of the result with their values, such as the name of a CA whose CRL is missing. */
+  readonly reasons?: readonly Reason[];
 }
 
 /** An altered document gets no proof file, and neither does one that was not compared with a stamp. */
@@ -130,7 +133,7 @@ class FolderCheck {
     const unrecorded = tokens.filter((_, i) => rowsOfStamps[i]?.recordedAt === null);
     const lacksFiles = this.#isUnfetched?.(tokens, collectMissingLists(judged.rows), unrecorded) === true;
     const result = wordResult(lacksFiles ? withEvidenceUnfetched(judged) : judged, this.#now);
-    return { file, stamps, stampsOfZip, result };
+    return { file, stamps, stampsOfZip, result, reasons: judged.reasons };
   }
 
   /** A token that no document has accepted must not leave the check. Its line says why it has no document. */

@@ -7,8 +7,17 @@ import { max } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { publishedBy } from '#evidence/coverage/judge.js';
-import type { ReasonCode } from '#evidence/reasons/reason.js';
-import { addTo, isTokenName, PROOF_EXTENSION, unnumberedPath, withoutExtension } from '../documents/names.js';
+import type { Reason, ReasonCode } from '#evidence/reasons/reason.js';
+import {
+  addTo,
+  baseName,
+  cached,
+  isTokenName,
+  PROOF_EXTENSION,
+  stemsOf,
+  unnumberedPath,
+  withoutExtension,
+} from '../documents/names.js';
 import type { CheckRecord, RefusedEvidence } from '../documents/record.js';
 import {
   collectMissingLists,
@@ -18,12 +27,18 @@ import {
   type DocumentResult,
 } from '../documents/rows.js';
 import { isStampMismatch } from '../documents/warnings.js';
+import { isValidationName } from './validation-files.js';
 
 export type FileProblem =
   /** A document has no stamp. Its stamp file may have been forgotten. */
   | 'noStamp'
   /** A document has no stamp, and a proof file has no token. The token was probably forgotten. */
   | 'stampFileMissing'
+  /**
+   * A document has no stamp, and a stamp file of its name matches no document. That file may show an edit, but
+   * it lies in another folder, or has got the number of a namesake.
+   */
+  | 'stampFileOfNamesake'
   /** A stamp file is empty or cut off. */
   | 'stampFileUnreadable'
   /** A document does not match its stamp file, and the proof file of that document is for another stamp. */
@@ -34,6 +49,8 @@ export type FileProblem =
   | 'spareStampFileUnreadable'
   /** A stamp file matches no document. */
   | 'documentMissing'
+  /** A file of certificates or a CRL is damaged, or exceeds its limit. */
+  | 'caFileUnreadable'
   /** A document cannot be read. */
   | 'documentUnreadable'
   /** Every document has its stamp, and a proof file is for none of them. */
@@ -41,7 +58,7 @@ export type FileProblem =
   | 'evidenceUnreadable'
   | 'evidenceForeign'
   | 'evidencePartlyForeign'
-  /** A file does not verify, but every document has its Yes without that file. */
+  /** A file does not verify, but every document is Yes or Valid without that file. */
   | 'evidenceNotNeeded';
 
 /** Why a step is needed, where the step alone does not say what to do. Equally urgent steps are given in this order. */
@@ -56,6 +73,8 @@ const stepCauses = [
   'unknownTsa',
   /** The stamp is in doubt, unless an hourly list has its record. */
   'doubtWithoutRecord',
+  /** A warning shows signs of an edit. */
+  'edit',
   'other',
   /** The stamp file does not match the document. The reader may have taken the wrong one. */
   'stampFile',
@@ -63,6 +82,8 @@ const stepCauses = [
   'publication',
   /** The document matches its stamp, so the sender has no other original to give. */
   'date',
+  /** No CRL can be verified without the certificate of a CA. */
+  'caCertificate',
   /** What is missing is the CRL of a CA, and no evidence of a TAA. */
   'crl',
 ] as const;
@@ -71,6 +92,8 @@ export type StepCause = (typeof stepCauses)[number];
 export interface StepAdvice {
   readonly step: Exclude<NextStep, 'none'>;
   readonly cause: StepCause;
+  /** The name of the CA whose certificate or CRL is missing. It is a stranger's text. */
+  readonly ca?: string | undefined;
   readonly askAgainAt: TaiNs | null;
   /** From when on the TSA's evidence file covers the stamps; null if that time has passed. A proof file can be had earlier. */
   readonly publishedAt: TaiNs | null;
@@ -81,9 +104,14 @@ export interface StepAdvice {
 
 export type Advice = { readonly files: readonly string[] } & ({ readonly problem: FileProblem } | StepAdvice);
 
+export interface RecordWithReasons extends CheckRecord {
+  /** Without the values of its reasons, the step for a document names no CA. */
+  readonly reasons?: ReadonlyMap<DocumentResult, readonly Reason[]>;
+}
+
 /** The problems of files come first, and then the steps, the most urgent first. A document with a problem of its own gets no step. */
-export function listAdvice(record: CheckRecord): readonly Advice[] {
-  const { documents, strayProofs = [], refusedEvidence, checkedAt } = record;
+export function listAdvice(record: RecordWithReasons): readonly Advice[] {
+  const { documents, strayProofs = [], refusedEvidence } = record;
   const problems = new Map<FileProblem, string[]>();
   const note = (problem: FileProblem, files: readonly string[]): void => {
     const known = problems.get(problem) ?? [];
@@ -93,9 +121,12 @@ export function listAdvice(record: CheckRecord): readonly Advice[] {
   const stray = new Set(strayProofs);
   const withStep: DocumentResult[] = [];
   const mismatches = findMismatches(documents);
+  const withNamesakeStamp = findWithNamesakeStamp(documents);
+  // It comes first, because the advice about that stamp file could remove the sign of an edit.
+  note('stampFileOfNamesake', [...withNamesakeStamp]);
   note('mismatchedStampFile', [...mismatches.stampFiles]);
   for (const document of documents) {
-    if (mismatches.stampFiles.has(document.file)) continue;
+    if (mismatches.stampFiles.has(document.file) || withNamesakeStamp.has(document.file)) continue;
     if (isMatching(document.integrity)) note('spareStampFileUnreadable', brokenStampFiles(document));
     const found = problemOfDocument(document, stray);
     if (found !== null) note(found.problem, found.files);
@@ -104,15 +135,17 @@ export function listAdvice(record: CheckRecord): readonly Advice[] {
   // Such a proof file may be the right one for a stamp that is still to come.
   const awaitsStamp = [
     'stampFileMissing',
+    'stampFileOfNamesake',
     'stampFileUnreadable',
     'otherStampFile',
     'documentUnreadable',
   ] as const;
   if (!awaitsStamp.some((problem) => problems.has(problem))) note('strayProof', strayProofs);
-  const isAnswered = documents.length > 0 && documents.every(({ next }) => next === 'none');
+  const isAnswered =
+    documents.length > 0 && documents.every(({ next }) => next === 'none' || next === 'unaudited');
   for (const [name, refusal] of refusedEvidence)
     note(isAnswered ? 'evidenceNotNeeded' : problemOfEvidence(refusal), [name]);
-  return [...[...problems].map(([problem, files]) => ({ problem, files })), ...stepsFor(withStep, checkedAt)];
+  return [...[...problems].map(([problem, files]) => ({ problem, files })), ...stepsFor(withStep, record)];
 }
 
 /**
@@ -138,6 +171,16 @@ function findMismatches(documents: readonly DocumentResult[]): {
   return { stampFiles, explained };
 }
 
+function findWithNamesakeStamp(documents: readonly DocumentResult[]): ReadonlySet<string> {
+  const filesWith = (wanted: DocumentResult['answer']): readonly string[] =>
+    documents.filter(({ answer }) => answer === wanted).map(({ file }) => file);
+  const plainName = (file: string): string => unnumberedPath(baseName(file));
+  const stems = new Set(filesWith('contentMissing').map((file) => plainName(withoutExtension(file))));
+  return new Set(
+    filesWith('noStamp').filter((file) => [...stemsOf(plainName(file))].some((stem) => stems.has(stem))),
+  );
+}
+
 const brokenStampFiles = ({ rows }: DocumentResult): readonly string[] =>
   rows
     .filter(({ answer, time, file }) => answer === 'unreadable' && time === null && isTokenName(file))
@@ -152,6 +195,7 @@ function problemOfDocument(
   if (answer === 'noStamp')
     return { problem: strayProofs.size > 0 ? 'stampFileMissing' : 'noStamp', files: [file] };
   if (answer === 'unreadable') {
+    if (isValidationName(file)) return { problem: 'caFileUnreadable', files: [file] };
     const broken = brokenStampFiles(document);
     if (broken.length > 0) return { problem: 'stampFileUnreadable', files: broken };
     return { problem: 'documentUnreadable', files: [file] };
@@ -170,7 +214,11 @@ function problemOfEvidence({ isPartlyUsed, isUnreadable }: RefusedEvidence): Fil
 function causeOfStep(document: DocumentResult, now: TaiNs): StepCause {
   const { answer, next, time, integrity, reasonCodes } = document;
   const has = (...codes: readonly ReasonCode[]): boolean => codes.some((code) => reasonCodes.includes(code));
-  if ((next === 'wait' || next === 'fetchEvidence') && has('ADD_CRL')) return 'crl';
+  if (next === 'review' && needsReview(document)) return 'edit';
+  if (next === 'fetchEvidence' || next === 'review') {
+    if (has('CHECK_WITH_CA_FILES')) return 'caCertificate';
+    if (has('ADD_CRL', 'ADD_CRL_BY_HAND', 'ADD_CRL_OR_TRUST')) return 'crl';
+  }
   if (answer === 'notShown' && has('NO_OUTSIDE_DATE', 'OUTSIDE_DATE_REFUSED')) return 'outsideDate';
   if (answer === 'noEvidence' && has('TSA_CERTIFICATE_MISSING')) return 'tsaCertificate';
   if (answer === 'noEvidence' && has('NO_TRUSTED_ROOT')) return 'otherRoot';
@@ -183,34 +231,49 @@ function causeOfStep(document: DocumentResult, now: TaiNs): StepCause {
   return answer === 'inDoubt' && next === 'fetchLists' ? 'doubtWithoutRecord' : 'other';
 }
 
-export function stepsFor(documents: readonly DocumentResult[], now: TaiNs): readonly Advice[] {
-  const byCause = new Map<StepCause, DocumentResult[]>();
-  for (const document of documents) addTo(byCause, causeOfStep(document, now), document);
-  return stepCauses
-    .flatMap((cause) => listSteps(byCause.get(cause) ?? [], cause, now))
-    .sort((a, b) => mostUrgentFirst(a.step, b.step));
+function missingCaIn(reasons: readonly Reason[]): string | undefined {
+  for (const reason of reasons) {
+    if (reason.code === 'NO_TRUSTED_ROOT') return reason.signer;
+    if ('issuer' in reason) return reason.issuer;
+  }
+  return undefined;
 }
 
-function listSteps(
-  documents: readonly DocumentResult[],
-  cause: StepCause,
-  now: TaiNs,
-): readonly (Advice & StepAdvice)[] {
-  const steps = [...new Set(documents.map(({ next }) => next))].filter((next) => next !== 'none');
-  return steps.map((step) => {
-    const own = documents.filter(({ next }) => next === step);
-    const dates = own.flatMap(({ askAgainAt }) => askAgainAt ?? []);
-    const times = own.flatMap(({ time }) => time ?? []);
-    return {
-      files: own.map(({ file }) => file),
-      step,
-      cause,
-      askAgainAt: dates.length === 0 ? null : dates.reduce(max),
-      publishedAt: times.length === 0 ? null : pendingPublication(times.reduce(max), now),
-      missingLists: collectMissingLists(own.flatMap(({ rows }) => rows)),
-      unmatchedStampFiles: own.flatMap(unmatchedStampFiles),
+type SharedStep = Pick<StepAdvice, 'step' | 'cause' | 'ca'>;
+
+const firstToTake = (a: SharedStep, b: SharedStep): number =>
+  mostUrgentFirst(a.step, b.step) || stepCauses.indexOf(a.cause) - stepCauses.indexOf(b.cause);
+
+export function stepsFor(documents: readonly DocumentResult[], record: RecordWithReasons): readonly Advice[] {
+  const { reasons, checkedAt: now } = record;
+  const groups = new Map<string, { readonly shared: SharedStep; readonly own: DocumentResult[] }>();
+  for (const document of documents) {
+    if (document.next === 'none') continue;
+    const shared = {
+      step: document.next,
+      cause: causeOfStep(document, now),
+      ca: missingCaIn(reasons?.get(document) ?? []),
     };
-  });
+    cached(groups, JSON.stringify(shared), () => ({ shared, own: [] })).own.push(document);
+  }
+  return [...groups.values()].map(({ shared, own }) => adviceFor(own, shared, now)).sort(firstToTake);
+}
+
+function adviceFor(
+  documents: readonly DocumentResult[],
+  shared: SharedStep,
+  now: TaiNs,
+): Advice & StepAdvice {
+  const dates = documents.flatMap(({ askAgainAt }) => askAgainAt ?? []);
+  const times = documents.flatMap(({ time }) => time ?? []);
+  return {
+    ...shared,
+    files: documents.map(({ file }) => file),
+    askAgainAt: dates.length === 0 ? null : dates.reduce(max),
+    publishedAt: times.length === 0 ? null : pendingPublication(times.reduce(max), now),
+    missingLists: collectMissingLists(documents.flatMap(({ rows }) => rows)),
+    unmatchedStampFiles: documents.flatMap(unmatchedStampFiles),
+  };
 }
 
 /** When the TSA's evidence file will cover a stamp of this time; null if it should do so already. */

@@ -3,7 +3,9 @@
 import { hexOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
+import { explainRefusal } from '#evidence/messages/render.js';
 import {
+  asSentence,
   bilingual,
   counted,
   joinSentences,
@@ -19,6 +21,7 @@ import { timeText } from '../documents/output/table.js';
 import { reportTitle } from '../documents/output/report/check-report.js';
 import { aboutFiles, type Banner } from './banner/banner.js';
 import { fingerprintLabel } from './page-messages.js';
+import type { RefusedRootFile } from './roots.js';
 
 export const checkWords = {
   title: bilingual('Check time-stamped documents', 'タイムスタンプ付き文書の検証'),
@@ -139,17 +142,16 @@ export const headlines = {
   },
 } as const satisfies Record<string, Banner>;
 
-/** @param files those of a choice of roots that are no certificates */
-export const refusedRootsHeadline = (files: readonly string[]): Banner => ({
+export const refusedRootsHeadline = (refused: RefusedRootFile): Banner => ({
   tone: 'doubt',
   title: bilingual('No root was added', 'ルート証明書を追加できませんでした'),
-  lead: aboutFiles(
-    files,
+  lead: aboutFiles([refused.name], asSentence(explainRefusal(refused))),
+  details: [
     bilingual(
-      'This field takes only files of certificates, in PEM or DER. Choose the roots alone, and add documents and revocation lists with “Choose files”.',
-      'この欄に指定できるのは、証明書のファイル（PEM または DER）だけです。ルート証明書だけを選択し直し、文書や失効リストは「ファイルを選択」から追加してください。',
+      'Give that field only roots. Add documents and revocation lists with “Choose files”.',
+      'この欄には、ルート証明書だけを指定してください。文書や失効リストは、「ファイルを選択」から追加します。',
     ),
-  ),
+  ],
   action: { is: 'checkAgain' },
 });
 

@@ -7,6 +7,7 @@ import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import type { PoolOptions } from '#evidence/proof/pool.js';
 import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { isSelfIssued, type ForeignCertificate } from '#evidence/validity/certificate.js';
 import type { ValidationData } from '#evidence/validity/validation-data.js';
@@ -17,7 +18,9 @@ import { openFolder, type Folder } from '../documents/folder.js';
 import { isStamp, type FoundStamp } from '../documents/stamp.js';
 import { isGenesisName, systemFolderAround } from '../documents/names.js';
 import { trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
+import type { DocumentResult } from '../documents/rows.js';
 import type { IsUnfetched } from '../documents/unfetched.js';
+import type { RecordWithReasons } from '../examination/advice.js';
 import { examineDocuments, recordExamination } from '../examination/documents.js';
 import { FileEvidence, type ListFinder } from '../examination/file-evidence.js';
 import { readValidationFiles } from '../examination/validation-files.js';
@@ -65,7 +68,7 @@ export interface PageCheck
   readonly fetched?: readonly Uint8Array[] | undefined;
 }
 
-export interface PageRecord extends CheckRecord {
+export interface PageRecord extends RecordWithReasons {
   /** The files with a root certificate that lie among the documents, where it is not trusted. */
   readonly looseRoots?: readonly string[];
   readonly uncountedCrls?: readonly UncountedCrl[];
@@ -129,9 +132,11 @@ export async function checkOnPage({
     findTokens: (sorted) => tokensByExamining(sorted, options.onProgress),
   });
   const stamps: FoundStamp[] = [];
+  const reasons = new Map<DocumentResult, readonly Reason[]>();
   async function* documents(): AsyncGenerator<CheckedDocument, void> {
     for await (const document of examination.documents) {
       stamps.push(...document.stamps);
+      if (document.result !== null) reasons.set(document.result, document.reasons ?? []);
       yield document;
     }
   }
@@ -148,6 +153,7 @@ export async function checkOnPage({
   return {
     record: {
       ...record,
+      reasons,
       looseRoots: findLooseRoots(caFiles, options.roots ?? []),
       uncountedCrls: findUncountedCrls(caFiles, options.roots ?? [], stamps, seconds),
     },
@@ -163,7 +169,8 @@ async function readCaFiles(
   folder: Folder,
 ): Promise<ReadonlyMap<string, ValidationData>> {
   const names = new Set(record.renamedEvidence);
-  const { found } = await readValidationFiles(folder.files.filter(({ name }) => names.has(name)));
+  const files = folder.files.filter(({ name }) => names.has(name));
+  const { found } = await readValidationFiles(files, folder.containers);
   return new Map([...found].map(([{ name }, data]) => [name, data]));
 }
 

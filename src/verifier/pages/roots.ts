@@ -5,8 +5,9 @@
 
 import { equalBytes } from '#base/bytes.js';
 import type { PoolOptions } from '#evidence/proof/pool.js';
+import type { Reason } from '#evidence/reasons/reason.js';
+import type { ForeignCertificate } from '#evidence/validity/certificate.js';
 import { crlsBeside } from '#evidence/validity/containers.js';
-import type { ValidationData } from '#evidence/validity/validation-data.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { withOpenFile, type DocumentFile } from '../documents/source.js';
 import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
@@ -16,40 +17,40 @@ import { MAX_FILE_BYTES } from './given-files.js';
 export interface RootFile {
   readonly name: string;
   readonly bytes: Uint8Array;
-  /** It has at least one certificate. */
-  readonly data: ValidationData;
+  /** At least one. */
+  readonly roots: readonly ForeignCertificate[];
 }
 
-export type RootChoice =
-  | { readonly files: readonly RootFile[] }
-  /** The names of the files that are no files of certificates. */
-  | { readonly refused: readonly string[] };
+export interface RefusedRootFile {
+  readonly name: string;
+  readonly reason: Reason;
+}
 
 /**
  * Takes all files of a choice, or none. For example, a visitor who misses the page and drops a sender's
  * invoice and certificate on the field must not end up trusting that certificate. Never throws.
  */
-export async function readRootChoice(chosen: readonly DocumentFile[]): Promise<RootChoice> {
+export async function readRootChoice(
+  chosen: readonly DocumentFile[],
+): Promise<readonly RootFile[] | RefusedRootFile> {
   const files: RootFile[] = [];
-  const refused: string[] = [];
   for (const file of chosen) {
-    const read = await readRootFile(file);
-    if (read === null) refused.push(file.name);
-    else files.push(read);
+    const { name } = file;
+    const bytes = await readUnlessTooLarge(file);
+    if (bytes === undefined) return { name, reason: { code: 'NO_ROOT_IN_FILE' } };
+    const read = readRootsFiles([bytes]);
+    if ('reason' in read) return { name, reason: read.reason };
+    files.push({ name, bytes, roots: read.roots });
   }
-  return refused.length > 0 ? { refused } : { files };
+  return files;
 }
 
-async function readRootFile(file: DocumentFile): Promise<RootFile | null> {
-  const bytes = await unlessUnreadable(
+const readUnlessTooLarge = (file: DocumentFile): Promise<Uint8Array | undefined> =>
+  unlessUnreadable(
     withOpenFile(file, async (source) =>
       source.size > MAX_FILE_BYTES ? undefined : source.read(0, source.size),
     ),
   );
-  if (bytes === undefined) return null;
-  const read = readRootsFiles([bytes]);
-  return 'reason' in read ? null : { name: file.name, bytes, data: read.validationData };
-}
 
 /** A file that is given again counts once, under whatever name. */
 export function withRootFiles(files: readonly RootFile[], added: readonly RootFile[]): readonly RootFile[] {
@@ -68,9 +69,6 @@ export function trustedRootsIn(files: readonly RootFile[]): CertificateOptions {
 /** For the roots of the TAA's outside services. Without a file, no outside date is demanded. */
 export function outsideRootsIn(files: readonly RootFile[]): PoolOptions {
   if (files.length === 0) return {};
-  const itemsOf = ({ bytes, data }: RootFile) => [
-    ...data.certificates.map(({ der }) => der),
-    ...crlsBeside(bytes),
-  ];
+  const itemsOf = ({ bytes, roots }: RootFile) => [...roots.map(({ der }) => der), ...crlsBeside(bytes)];
   return { outsideDateRoots: files.flatMap(itemsOf) };
 }

@@ -109,8 +109,8 @@ export async function askEverywhere(t: ExecutionContext, files: Files, question:
     Object.entries(files).map(([name, bytes]) => readGivenFile(onDisk(name, bytes))),
   );
   const choice = await readRootChoice(roots === undefined ? [] : [onDisk('roots', roots)]);
-  if ('refused' in choice) throw new Error('the page refuses the roots');
-  const trust = trustedRootsIn(choice.files);
+  if ('reason' in choice) throw new Error('the page refuses the roots');
+  const trust = trustedRootsIn(choice);
   const checkedAt = taiFromDate(date.getTime());
   const outcome = answerRequest(
     { files: chosen, builtIn: { genesis }, at: '', published: '', ...trust },

@@ -7,7 +7,13 @@ import { timeText } from '../../documents/output/table.js';
 import type { Advice, FileProblem, StepAdvice } from '../../examination/advice.js';
 import { statusNote } from '../../fetching/messages.js';
 import { aboutFiles, type Means, type Step } from './banner.js';
-import { crlText, otherRootStep, proofOrRootStep, tsaCertificateStep } from './ca-files.js';
+import {
+  caCertificateStep,
+  crlStep,
+  otherRootStep,
+  proofOrRootStep,
+  tsaCertificateStep,
+} from './ca-files.js';
 
 /** Each has at most two sentences. */
 export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
@@ -19,13 +25,17 @@ export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
     'Add the stamp file of this document (.tsr, .tst or .p7s) with “Choose files”. A proof file does not hold the stamp itself.',
     'この文書のタイムスタンプのファイル（.tsr、.tst、.p7s）を「ファイルを選択」から追加してください。証明ファイルには、タイムスタンプ自体は含まれていません。',
   ),
+  stampFileOfNamesake: bilingual(
+    'No stamp fits this document, so add its stamp file with “Choose files”. If you have done so, the document may have been changed: press “Start again”, and add one document at a time, together with its stamp files.',
+    'この文書に対応するタイムスタンプがないため、そのファイルを「ファイルを選択」から追加してください。追加済みであれば文書が変更された可能性があるため、「選択を解除」を押し、文書を 1 件ずつ、タイムスタンプのファイルと同時に追加し直してください。',
+  ),
   stampFileUnreadable: bilingual(
     'This stamp file is empty, cut off or holds no stamp. Replace it with the complete file, which the sender has.',
     'このタイムスタンプのファイルは、空であるか、途中で切れているか、タイムスタンプを含んでいません。完全なファイルを提供者から入手し、差し替えてください。',
   ),
   otherStampFile: bilingual(
-    'This stamp file fits neither the document nor its proof file. Replace it with the stamp file that came with the document.',
-    'このタイムスタンプのファイルは、文書にも証明ファイルにも対応していません。文書と一緒に受け取ったファイルに差し替えてください。',
+    'This stamp file fits neither the document nor its proof file. Ask the sender for the original with its stamp.',
+    'このタイムスタンプのファイルは、文書にも証明ファイルにも対応していません。原本とそのタイムスタンプを提供者に請求してください。',
   ),
   mismatchedStampFile: bilingual(
     'This stamp file bears the name of a document that it does not fit. Ask the sender why, since the document may have been changed and stamped again.',
@@ -38,6 +48,10 @@ export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
   documentMissing: bilingual(
     'This stamp counts for none of these documents. Add its document with “Choose files”.',
     'このタイムスタンプは、どの文書の判定にも使っていません。対象の文書を「ファイルを選択」から追加してください。',
+  ),
+  caFileUnreadable: bilingual(
+    'This CRL or certificate is cut off, damaged or too large. Get it again from its CA.',
+    'この失効リストまたは証明書は、途中で切れているか、破損しているか、大きすぎます。認証局から入手し直してください。',
   ),
   documentUnreadable: bilingual(
     'This file cannot be read, or was changed after you added it. Add it again with “Choose files”, or get it again from its sender.',
@@ -75,11 +89,11 @@ const removalWords: Readonly<Partial<Record<FileProblem, Bilingual>>> = {
     'This stamp file is empty, cut off or holds no stamp. Press “Remove”, and add the complete file, which the sender has.',
     'このタイムスタンプのファイルは、空であるか、途中で切れているか、タイムスタンプを含んでいません。「外す」を押し、完全なファイルを提供者から入手して追加してください。',
   ),
+  // These two removals may end the only sign of an edit, so the words must not advise them for a file that came with the document.
   otherStampFile: bilingual(
-    'This stamp file fits neither the document nor its proof file. Press “Remove”, and add the stamp file that came with the document.',
-    'このタイムスタンプのファイルは、文書にも証明ファイルにも対応していません。「外す」を押し、文書と一緒に受け取ったファイルを追加してください。',
+    'This stamp file fits neither the document nor its proof file. If you added it by mistake, press “Remove”, and add the stamp file that came with the document; otherwise ask the sender for the original with its stamp.',
+    'このタイムスタンプのファイルは、文書にも証明ファイルにも対応していません。誤って追加した場合は「外す」を押して文書と一緒に届いたファイルを追加し、そうでなければ原本とそのタイムスタンプを提供者に請求してください。',
   ),
-  // The removal ends the only sign of an edit, so the words must not advise it for a file that came with the document.
   mismatchedStampFile: bilingual(
     'This stamp file bears the name of a document that it does not fit. If you added it by mistake, press “Remove”; if it came with the document, ask the sender why, since the document may have been changed and stamped again.',
     'このタイムスタンプのファイルは、名前が対応する文書と一致しません。誤って追加した場合は「外す」を押し、文書と一緒に届いた場合は、文書の変更後にタイムスタンプが付与し直された可能性があるため、提供者に理由を確認してください。',
@@ -87,6 +101,14 @@ const removalWords: Readonly<Partial<Record<FileProblem, Bilingual>>> = {
   spareStampFileUnreadable: bilingual(
     'This stamp file cannot be read, but another stamp matches its document. If you have added the complete file since, press “Remove”; otherwise ask the sender for that file.',
     'このタイムスタンプのファイルは読み取れませんが、文書は別のタイムスタンプと一致しています。完全なファイルを追加済みであれば「外す」を押し、そうでなければ提供者に請求してください。',
+  ),
+  caFileUnreadable: bilingual(
+    'This CRL or certificate is cut off, damaged or too large. Press “Remove”, and get it again from its CA.',
+    'この失効リストまたは証明書は、途中で切れているか、破損しているか、大きすぎます。「外す」を押し、認証局から入手し直して追加してください。',
+  ),
+  evidenceUnreadable: bilingual(
+    'This file is empty, cut off or not readable as evidence. Press “Remove”, and get it again from its sender.',
+    '空であるか、途中で切れているなどの理由で、証拠として読み込めません。「外す」を押し、提供者から入手し直して追加してください。',
   ),
   documentUnreadable: bilingual(
     'This file cannot be read, or was changed after you added it. Press “Remove”, and add the file again, or get it again from its sender.',
@@ -121,14 +143,19 @@ const stepWords: Readonly<Record<Exclude<StepAdvice['step'], 'wait'>, Bilingual>
     '新しい証明ファイルを提供者か TSA に請求するか、TSA の最新の証拠ファイルを入手して、ここに追加してください。',
   ),
   review: bilingual(
-    'Read the warning, and rely on the document only if the sender can explain how it differs from the version that you expect.',
-    '警告を読み、本来の内容との違いの理由を提供者に確認できるまで、この文書を信頼しないでください。',
+    'Read the reason and any warning in the table, which say what a person must look into.',
+    '下の表の理由と警告を読み、そこに記載された事項を確認してください。',
   ),
   unaudited: bilingual(
     'If the exact time matters, ask the TSA whether a TAA audits its clock, and for a proof file.',
     '正確な時刻が重要な場合は、TAA の時刻監査を受けているかを TSA に尋ね、証明ファイルを請求してください。',
   ),
 };
+
+const reviewEdit = bilingual(
+  'Read the warning, and rely on the document only if the sender can explain how it differs from the version that you expect.',
+  '警告を読み、本来の内容との違いの理由を提供者に確認できるまで、この文書を信頼しないでください。',
+);
 
 const askAboutDate = bilingual(
   'The document matches its stamp, but its date is not proven, so ask the sender for another stamp or other proof of the date.',
@@ -208,11 +235,15 @@ export function stepOfAnswer(advice: StepAdvice, means: Means): Step {
     case 'unknownTsa':
       return proofOrRootStep;
     case 'otherRoot':
-      return otherRootStep;
+      return otherRootStep(advice.ca);
     case 'tsaCertificate':
       return tsaCertificateStep;
     case 'crl':
-      return { text: crlText(advice.askAgainAt) };
+      return crlStep(advice.ca);
+    case 'caCertificate':
+      return caCertificateStep(advice.ca);
+    case 'edit':
+      return { text: reviewEdit };
     case 'stampFile':
       return {
         text: stepWords.askSender,
@@ -248,13 +279,28 @@ function plainStep(advice: StepAdvice, means: Means): Step {
   return { text: step === 'wait' ? waitText(askAgainAt) : stepWords[step], details };
 }
 
-export function stepOfAdvice(advice: Advice, means: Means): Step {
+/** The visitor must decide about each such file by itself, so one button must not remove several. */
+const decidedOneByOne: readonly FileProblem[] = ['otherStampFile', 'mismatchedStampFile'];
+/** The other files get their button once these are gone. */
+const MAX_SINGLE_STEPS = 10;
+
+function stepOfProblem(problem: FileProblem, files: readonly string[], mayRemove: boolean): Step {
+  const removal = mayRemove ? removalWords[problem] : undefined;
+  const text = aboutFiles(files, removal ?? problemWords[problem]);
+  return { text, isWhole: true, action: removal && { is: 'remove', files } };
+}
+
+export function stepsOfAdvice(advice: Advice, means: Means): readonly Step[] {
   const { files } = advice;
   if (!('problem' in advice)) {
     const step = stepOfAnswer(advice, means);
-    return { ...step, text: aboutFiles(files, step.text) };
+    return [{ ...step, text: aboutFiles(files, step.text) }];
   }
-  const removal = files.every(means.isGiven) ? removalWords[advice.problem] : undefined;
-  const text = aboutFiles(files, removal ?? problemWords[advice.problem]);
-  return { text, isWhole: true, action: removal && { is: 'remove', files } };
+  const { problem } = advice;
+  if (!decidedOneByOne.includes(problem)) return [stepOfProblem(problem, files, files.every(means.isGiven))];
+  const rest = files.slice(MAX_SINGLE_STEPS);
+  return [
+    ...files.slice(0, MAX_SINGLE_STEPS).map((file) => stepOfProblem(problem, [file], means.isGiven(file))),
+    ...(rest.length === 0 ? [] : [stepOfProblem(problem, rest, false)]),
+  ];
 }

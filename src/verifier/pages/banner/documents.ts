@@ -18,10 +18,10 @@ import { listAdvice, stepsFor, type Advice, type StepCause } from '../../examina
 import type { PageRecord } from '../checking.js';
 import type { Offer } from '../fetched-files.js';
 import type { NoAnswer } from '../outcome.js';
-import { stepOfAdvice } from './advice.js';
+import { stepsOfAdvice } from './advice.js';
 import { bannerOfNoAnswer } from './audits.js';
 import { bannerWith, joinLines, type Banner, type Means, type Step } from './banner.js';
-import { looseRootsStep, uncountedCrlLines } from './ca-files.js';
+import { looseRootLines, uncountedCrlLines } from './ca-files.js';
 import { fetchStep, notFetched, serverLines, warningStep } from './fetching.js';
 
 export interface DocumentsBanner extends Banner {
@@ -99,7 +99,7 @@ function awaitsFiles({ answer, integrity, rows }: DocumentResult, offer: Offer |
  * @returns null if nothing is missing, or if the check has found a problem, which this banner would hide
  */
 function beforeFetching(record: CheckRecord, means: Means): DocumentsBanner | null {
-  const { documents, refusedEvidence, strayProofs = [], checkedAt } = record;
+  const { documents, refusedEvidence, strayProofs = [] } = record;
   const { offer } = means;
   const open = documents.filter(({ answer }) => !isCovered(answer));
   if (open.length === 0 || !open.every((one) => awaitsFiles(one, offer))) return null;
@@ -111,7 +111,7 @@ function beforeFetching(record: CheckRecord, means: Means): DocumentsBanner | nu
   );
   const byFetching = fetchStep(means, 'date');
   const steps =
-    byFetching === null ? stepsFor(open, checkedAt).map((one) => stepOfAdvice(one, means)) : [byFetching];
+    byFetching === null ? stepsFor(open, record).flatMap((one) => stepsOfAdvice(one, means)) : [byFetching];
   const isOneClickAway =
     byFetching !== null && open.length === documents.length && warningsLine(record) === null;
   return {
@@ -123,14 +123,15 @@ function beforeFetching(record: CheckRecord, means: Means): DocumentsBanner | nu
 const hasCause = (advice: Advice, ...causes: readonly StepCause[]): boolean =>
   'cause' in advice && causes.includes(advice.cause);
 
-/** A TAA's evidence may know the TSA, and then no certificate is needed. */
-const lacksEvidenceOrRoot = (advice: Advice): boolean =>
-  hasCause(advice, 'unknownTsa', 'otherRoot', 'tsaCertificate');
+/** A TAA's evidence may know the TSA, and then no such file is needed. */
+const lacksCaFile = (advice: Advice): boolean =>
+  hasCause(advice, 'otherRoot', 'tsaCertificate', 'caCertificate', 'crl');
 
 /** No evidence changes what such advice is about. */
 function isAboutDocument(advice: Advice): boolean {
-  if ('problem' in advice) return ['otherStampFile', 'mismatchedStampFile'].includes(advice.problem);
-  return ['askSender', 'review'].includes(advice.step) && !lacksEvidenceOrRoot(advice);
+  if ('problem' in advice)
+    return ['stampFileOfNamesake', 'otherStampFile', 'mismatchedStampFile'].includes(advice.problem);
+  return ['askSender', 'review'].includes(advice.step) && !lacksCaFile(advice);
 }
 
 const isRemark = (advice: Advice): boolean => 'problem' in advice && advice.problem === 'evidenceNotNeeded';
@@ -155,7 +156,9 @@ function ofResults(record: PageRecord, means: Means): Banner {
     (one) => byFetching === null || 'problem' in one || isAboutDocument(one),
   );
   const toSteps = (isChosen: (one: Advice) => boolean): readonly Step[] =>
-    advice.filter(isChosen).map((one) => explainedStep(one, record, means));
+    advice
+      .filter(isChosen)
+      .flatMap((one) => stepsOfAdvice(one, means).map((step) => explained(step, findVainFiles(one, record))));
   const ofEdits = toSteps(isAboutDocument);
   const ofProblems = toSteps(
     (one) => 'problem' in one && !isAboutDocument(one) && !isRemark(one) && !isAboutUnstamped(one),
@@ -163,7 +166,7 @@ function ofResults(record: PageRecord, means: Means): Banner {
   const ofAnswers = toSteps((one) => !('problem' in one) && !isAboutDocument(one));
   const remarks = [
     ...toSteps(isRemark).map(({ text }) => text),
-    ...(advice.some((one) => hasCause(one, 'crl')) ? [] : uncountedCrlLines(record.uncountedCrls ?? [])),
+    ...(advice.some((one) => hasCause(one, 'crl')) ? [] : remarksOnCrls(record)),
   ];
   const details = [...remarks, ...remarksOnTotals(record), hiddenLine(record), laboratoryLine(record)];
   const rest = [...ofProblems, warningStep(means), ...ofAnswers, ...toSteps(isAboutUnstamped)];
@@ -183,15 +186,28 @@ function ofResults(record: PageRecord, means: Means): Banner {
   return bannerWith(result, counts, steps, [...names, ...details]);
 }
 
+/** While a stamp or a certificate is missing, a CRL may be of a CA that the page does not know yet. */
+function remarksOnCrls({ documents, uncountedCrls = [] }: PageRecord): readonly Bilingual[] {
+  const knowsAllCas = documents.every(
+    ({ answer }) => !['noStamp', 'unreadable', 'noEvidence'].includes(answer),
+  );
+  return uncountedCrlLines(uncountedCrls.filter(({ fault }) => fault !== 'otherCa' || knowsAllCas));
+}
+
+/** Why the visitor's roots or CRLs have not spared this step. */
+function findVainFiles(
+  advice: Advice,
+  { looseRoots = [], uncountedCrls = [] }: PageRecord,
+): readonly Bilingual[] {
+  if (hasCause(advice, 'crl')) return uncountedCrlLines(uncountedCrls);
+  return hasCause(advice, 'unknownTsa', 'otherRoot') ? looseRootLines(looseRoots) : [];
+}
+
 /** A visitor who has just added a root or a CRL must first read why the page still asks for one. */
-function explainedStep(advice: Advice, record: PageRecord, means: Means): Step {
-  const { looseRoots = [], uncountedCrls = [] } = record;
-  const step = stepOfAdvice(advice, means);
-  if (hasCause(advice, 'unknownTsa', 'otherRoot') && looseRoots.length > 0)
-    return { ...looseRootsStep(looseRoots), details: [step.text, ...(step.details ?? [])] };
-  const [fault, ...further] = hasCause(advice, 'crl') ? uncountedCrlLines(uncountedCrls) : [];
-  if (fault === undefined) return step;
-  return { text: joinLines([fault, step.text]), isWhole: true, details: further };
+function explained(step: Step, [first, ...further]: readonly Bilingual[]): Step {
+  if (first === undefined) return step;
+  const details = [...further, ...(step.details ?? [])];
+  return { ...step, text: joinLines([first, step.text]), isWhole: true, details };
 }
 
 /** A stamp file without its document has a row in the table, but is no document. Null if there are only such files. */
@@ -210,7 +226,7 @@ function withoutTrust(record: CheckRecord, distrust: NoAnswer, means: Means): Do
   const documents = record.documents.filter(
     ({ next, file }) => next === 'askSender' && distrust.files?.includes(file) !== true,
   );
-  const steps = stepsFor(documents, record.checkedAt).map((one) => stepOfAdvice(one, means));
+  const steps = stepsFor(documents, record).flatMap((one) => stepsOfAdvice(one, means));
   const { title, lead } = request;
   const reason = bilingual(`${title.en}. ${lead.en}`, `${title.ja}。${lead.ja}`);
   return {

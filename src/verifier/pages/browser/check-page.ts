@@ -352,7 +352,7 @@ async function addRoots(
 ): Promise<void> {
   const refused = await field.add(given, dropped);
   if (dropped.aborted) return;
-  if (refused.length === 0) {
+  if (refused === null) {
     void check();
     return;
   }

@@ -2,7 +2,7 @@
 
 import { abridged } from '../../documents/output/summary.js';
 import type { DocumentFile } from '../../documents/source.js';
-import { readRootChoice, withRootFiles, type RootFile } from '../roots.js';
+import { readRootChoice, withRootFiles, type RefusedRootFile, type RootFile } from '../roots.js';
 import { requireElement } from './drawing.js';
 import { fileItem } from './file-list.js';
 
@@ -23,13 +23,12 @@ export class RootsField {
     return this.#files;
   }
 
-  /** @returns the names of the files that are no certificates. If there is one, nothing was added */
-  async add(chosen: readonly DocumentFile[], dropped: AbortSignal): Promise<readonly string[]> {
+  /** @returns the first file that holds no root. If there is one, nothing was added */
+  async add(chosen: readonly DocumentFile[], dropped: AbortSignal): Promise<RefusedRootFile | null> {
     const choice = await readRootChoice(chosen);
-    if (dropped.aborted) return [];
-    if ('refused' in choice) return choice.refused;
-    this.#setFiles(withRootFiles(this.#files, choice.files));
-    return [];
+    if ('reason' in choice) return choice;
+    if (!dropped.aborted) this.#setFiles(withRootFiles(this.#files, choice));
+    return null;
   }
 
   clear(): void {
@@ -45,7 +44,7 @@ export class RootsField {
 
   draw(): void {
     const items = this.#files.map((file) => {
-      const label = abridged(file.data.certificates.map(({ subjectName }) => subjectName.label));
+      const label = abridged(file.roots.map(({ subjectName }) => subjectName.label));
       return fileItem({ kind: 'roots', label, name: file.name }, () => this.#remove(file));
     });
     requireElement('ul', this.area).replaceChildren(...items);

@@ -58,7 +58,7 @@ test('with the token forgotten, cut off or wrong, the page names the token, and 
   for (const [files, advice] of cases) {
     const lead = await leadOf(reader, { 'a.txt': invoice, 'a.txt.proof': proof, ...files });
     t.regex(lead, advice);
-    t.notRegex(lead, /a\.txt\.proof|[Aa]sk the sender for the original/);
+    t.notRegex(lead, /a\.txt\.proof|Ask the sender for the original/);
   }
 });
 
@@ -79,6 +79,7 @@ test('each fault of the files gets its own advice, and no other', async (t) => {
     ['mismatchedStampFile', { ...good, 'a.txt.tsr': tokenOver(second) }],
     ['spareStampFileUnreadable', { ...good, 'a.txt.tsr': token.subarray(0, 300) }],
     ['documentUnreadable', { ...good, 'b.zip': bytesOf('PK\x03\x04 and no more') }],
+    ['caFileUnreadable', { ...good, 'ca.crl': token.subarray(0, 300) }],
     ['strayProof', { ...good, 'b.proof': secondProof }],
     ['evidenceUnreadable', { ...stamped, 'a.txt.proof': cutOff }],
     ['evidencePartlyForeign', { ...stamped, 'a.txt.proof': proofFor(token, [...parts, foreign]) }],
@@ -264,8 +265,8 @@ test('a saved page mentions roots if no evidence knows the TSA, also for a token
   const ofDocument = await reader.checkOnPage({ 'a.txt': invoice, 'a.txt.tsr': token });
   const ofToken = await reader.askPage({ 'a.tsr': token, 'tsa.evidence': await evidenceFileOf(scene.tsa) });
   for (const { banner } of [ofDocument, ofToken]) {
-    t.regex(banner?.lead.en ?? '', /root certificate from its CA, never from the sender/);
-    t.regex(banner?.lead.ja ?? '', /ルート証明書を提供者からではなく認証局から/);
+    t.regex(banner?.lead.en ?? '', /root certificate from that CA, never from the sender/);
+    t.regex(banner?.lead.ja ?? '', /ルート証明書を提供者からではなく、信頼できる認証局から/);
     t.deepEqual(banner?.action, { is: 'showRoots' });
   }
 });
@@ -277,4 +278,29 @@ test('the banner does not count a stamp file as a document', async (t) => {
   t.regex(lead, /^1 document: 1 Yes, by audits\.$/m);
   t.regex(lead, /^No document: b\.tsr$/m);
   t.notRegex(await leadOf(reader, { 'a.tsr': token, 'b.tsr': secondToken }), /\d documents?:/);
+});
+
+test('each of two stamp files that may show an edit has a button of its own', async (t) => {
+  const { reader, secondToken, proof } = await story();
+  const files = {
+    'a.txt': invoice,
+    'a.txt.proof': proof,
+    'a.txt.tsr': secondToken,
+    'a.txt.tst': tokenOver(second),
+  };
+  const { banner } = await reader.checkOnPage(files);
+  t.deepEqual(
+    [banner, ...(banner?.details ?? [])].flatMap((line) => line?.action ?? []),
+    [
+      { is: 'remove', files: ['a.txt.tsr'] },
+      { is: 'remove', files: ['a.txt.tst'] },
+    ],
+  );
+});
+
+test('an edited document in a folder is not told for ever to add the stamp file that lies outside', async (t) => {
+  const { reader, token } = await story();
+  const { banner } = await reader.checkOnPage({ 'in/a.txt': second }, { 'a.txt.tsr': token });
+  t.regex(banner?.lead.en ?? '', /^.in\/a\.txt.: .* may have been changed: press “Start again”/);
+  t.regex(banner?.lead.ja ?? '', /^.in\/a\.txt.：.*文書が変更された可能性/);
 });

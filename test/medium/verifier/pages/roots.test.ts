@@ -23,7 +23,7 @@ const choose = (files: Files) =>
 async function rootFilesAfter(...choices: readonly Files[]): Promise<readonly RootFile[]> {
   let files: readonly RootFile[] = [];
   for (const choice of await Promise.all(choices.map(choose)))
-    if ('files' in choice) files = withRootFiles(files, choice.files);
+    if (!('reason' in choice)) files = withRootFiles(files, choice);
   return files;
 }
 
@@ -60,5 +60,5 @@ test('a choice of roots is refused as a whole if one of its files is no certific
     'carries-its-root.pem': bytesOf(inPem('PKCS7', token)),
   };
   for (const [name, bytes] of Object.entries(others))
-    t.deepEqual(await choose({ 'root.pem': bytesOf(root.pem), [name]: bytes }), { refused: [name] });
+    t.like(await choose({ 'root.pem': bytesOf(root.pem), [name]: bytes }), { name });
 });

@@ -6,7 +6,7 @@ import type { Judge, Verdict } from '#evidence/answer/token-verdict.js';
 import { countsLine, resultHeadline } from '#verifier/documents/output/report/check-report.js';
 import type { CheckRecord } from '#verifier/documents/record.js';
 import { listAdvice } from '#verifier/examination/advice.js';
-import { stepOfAdvice } from '#verifier/pages/banner/advice.js';
+import { stepsOfAdvice } from '#verifier/pages/banner/advice.js';
 import { fetchStep } from '#verifier/pages/banner/fetching.js';
 import { april, recordOf, tokenOver, type Files } from '../../../support/verifier/documents/documents.js';
 import { countSentences, savedPage } from '../../../support/verifier/pages/banners.js';
@@ -25,7 +25,9 @@ const judgeByDay =
   };
 
 const stepsOnPublishedPage = (record: CheckRecord) =>
-  listAdvice(record).map((advice) => stepOfAdvice(advice, { ...savedPage, isPublished: true }).text);
+  listAdvice(record)
+    .flatMap((advice) => stepsOfAdvice(advice, { ...savedPage, isPublished: true }))
+    .map(({ text }) => text);
 
 test('a title about every document names the period if that leaves a document out', async (t) => {
   const files = { ...stamped('a', 1), ...stamped('b', 9) };

@@ -293,7 +293,7 @@ test.serial(
     await says('1 No evidence');
     t.regex(
       await page.locator('#verdict').innerText(),
-      /root certificate from its CA, never from the sender, and give it under “More options”/,
+      /root certificate from that CA, never from the sender/,
     );
   },
 );

@@ -38,7 +38,7 @@ test("the page calls a stamp Valid under the visitor's roots, until an OCSP resp
   const root = new Holder('Example root');
   const unit = root.issueUnit('Supplier TSA');
   await page.setInputFiles('#chosen', write('invoice.pdf', await invoiceOf(unit, date('2024-03-01'))));
-  await shows('get its root certificate from its CA, never from the sender');
+  await shows('get the root certificate from that CA, never from the sender');
   await page.setInputFiles('#chosen', write('dropped.pem', root.pem));
   await shows('A root certificate does not count if it is added like a document');
   await page.getByRole('button', { name: 'Go to the roots' }).click();
