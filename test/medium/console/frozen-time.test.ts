@@ -1,7 +1,6 @@
 /** Tests that the time of a stop or a release is shown as "not before" if cluster time was frozen when the order was recorded. */
 
 import test from 'ava';
-import { taiNs, type ClockState } from '#base/time/types.js';
 import { textOf } from '#console/view/html.js';
 import { findRecords, oneRecord } from '#console/view/log/api.js';
 import { describeProvenance } from '#console/view/log/sentences.js';
@@ -15,24 +14,17 @@ import { release, stop } from '../../support/evidence/stories/token-stories.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { S } from '../../support/state-machine/cluster.js';
 
-function changeClocks({ cluster }: TwoSubscribers, from: ClockState, to: ClockState): void {
-  const now = taiNs(cluster.now);
-  const reading = { earliest: now, best: now, latest: now, epoch: 1, samples: 1, rhoPpb: 1, taiMinusUtc: 37 };
-  const clock = { ...reading, leap: 'none', unmonitored: false, peers: 'unknown' } as const;
-  for (const node of ['n1', 'n2', 'n3']) cluster.propose(node, { kind: 'clockTransition', from, to, clock });
-}
-
 /** One stop and its release bear a frozen time, and a later pair does not. */
 function stoppedTwice(): TwoSubscribers {
   const world = new TwoSubscribers();
-  changeClocks(world, 'acquiring', 'synchronised');
+  world.changeClocks('acquiring', 'synchronised');
   world.wait(60n * S);
   world.audit();
-  changeClocks(world, 'synchronised', 'outOfTolerance');
+  world.changeClocks('synchronised', 'outOfTolerance');
   stop(world, 'in the outage');
   release(world);
   world.wait(300n * S);
-  changeClocks(world, 'outOfTolerance', 'synchronised');
+  world.changeClocks('outOfTolerance', 'synchronised');
   world.wait(60n * S);
   stop(world, 'afterwards');
   world.wait(60n * S);

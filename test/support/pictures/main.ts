@@ -13,6 +13,7 @@ import { startConsole } from '#console/server.js';
 import { skipUntilCovered } from '#lab/coverage/skip-days.js';
 import { Laboratory } from '#lab/laboratory.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { messages as overviewMessages } from '#console/view/overview/messages.js';
 import { verdictTexts } from '#reporting/diagnosis/verdicts.js';
 import { startBrowser } from '../browser.js';
 import { TIMEOUT_MS } from '../cluster/until.js';
@@ -90,6 +91,7 @@ async function pictureConsole({ cluster, honest }: Laboratory): Promise<void> {
   });
   await inEachLanguage(running.address, async (page, language) => {
     await page.getByText(verdictTexts[language].well).first().waitFor();
+    await page.getByText(overviewMessages[language].verdicts.readingRecords).waitFor({ state: 'detached' });
     save('console-overview', language, await page.screenshot({ fullPage: true }));
     await page.locator('nav a[href="#/tsas"]').click();
     const link = await page.getByRole('link', { name: honest.observation.name }).first().getAttribute('href');

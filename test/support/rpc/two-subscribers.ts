@@ -17,6 +17,7 @@ import { encodePem } from '#platform/pki/pem.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
 import type { LogBackend, RegisterBackend } from '#rpc/backend.js';
+import { taiNs, type ClockState } from '#base/time/types.js';
 import { parseMonth } from '#base/time/month.js';
 import { serviceDefinition } from '#platform/wire/descriptor.js';
 import { fakeHistory } from '../reporting/history/fake-history.js';
@@ -64,6 +65,23 @@ export class TwoSubscribers extends AuditedDevice {
       key: encodePem('PRIVATE KEY', key.export({ type: 'pkcs8', format: 'der' })),
       trustAnchors: [this.base.rootDer],
     };
+  }
+
+  /** The clocks of all nodes change their state now. */
+  changeClocks(from: ClockState, to: ClockState): void {
+    const now = taiNs(this.cluster.now);
+    const reading = {
+      earliest: now,
+      best: now,
+      latest: now,
+      epoch: 1,
+      samples: 1,
+      rhoPpb: 1,
+      taiMinusUtc: 37,
+    };
+    const clock = { ...reading, leap: 'none', unmonitored: false, peers: 'unknown' } as const;
+    for (const node of ['n1', 'n2', 'n3'])
+      this.cluster.propose(node, { kind: 'clockTransition', from, to, clock });
   }
 
   /** Made by n1 and, unless `confirmer` is null, confirmed. @returns the hash of its document */

@@ -324,7 +324,10 @@ export const showCommand = command(
               isInDoubt: client.lastingDoubts.length > 0,
               hasRevokedUnit: lost.revoked.length > 0,
             }),
-          rest: () => clientFields(client, units, lost) + adviceFor([client], connected, 'show'),
+          rest: () =>
+            clientFields(client, units, lost) +
+            adviceFor([client], connected, 'show') +
+            theftNote(units, lost),
         });
       }
     }),
@@ -381,6 +384,12 @@ function clientFields(
     ),
   ]);
 }
+
+/** The advice above asks for the certificate with which the TSA signs, and that may still be the stolen one. */
+const theftNote = (units: readonly unknown[], { stolen }: LostUnits): string =>
+  stolen.length > 0 && units.length === 0
+    ? '\nA stolen unit cannot be registered again. The TSA needs a unit with a new key.\n'
+    : '';
 
 const lostUnitsJson = ({ revoked, stolen }: LostUnits) => ({
   revokedUnits: revoked.map(({ sha256, message }) => ({ sha256, message })),

@@ -49,6 +49,7 @@ test('a node finds the revocation of a unit by itself, and the command in its fi
   const metrics = await fetch(`http://127.0.0.1:${cluster.ports.get('tokyo')?.metrics}/metrics`);
   t.regex(await metrics.text(), /^taa_node_findings{code="UNIT_REVOKED",level="problem"} 1$/m);
 
+  t.regex((await admin('client', 'show', 'east')).out, /^REVOKED +the CA has revoked .*keyCompromise/m);
   const { out } = await admin('doctor');
   t.log(out);
   const [, hash = ''] = /compromise\s+([\da-f]{16})/.exec(out) ?? [];

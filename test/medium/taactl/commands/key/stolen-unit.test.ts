@@ -109,7 +109,9 @@ test.serial('client show names a stolen unit after it has left the TSA', async (
   t.deepEqual(shown.json()['timeStampingUnits'], []);
   const name = `CN=Stolen (SHA-256 ${shortHashOf(stolen)})`;
   t.deepEqual(shown.json()['stolenUnits'], [{ name, doubt: String(doubt?.id) }]);
-  t.true((await run(`client show ${tsa.device}`)).out.includes(name));
+  const { out } = await run(`client show ${tsa.device}`);
+  t.true(out.includes(name));
+  t.true(out.includes('needs a unit with a new key'));
 });
 
 test.serial('client show shows the revocation of its own units, also of a removed one', async (t) => {
