@@ -14,6 +14,7 @@ import { ProgressMonitor } from '#node/runtime/monitors/progress.js';
 import { ReplicationMonitor } from '#node/runtime/monitors/replication.js';
 import { ServiceMonitor, type ServiceFigures } from '#node/runtime/monitors/service.js';
 import type { Environment, NodeSigner, SigningKey } from '#node/core/environment.js';
+import type { ClockStatus } from '#clock/index.js';
 import type { NodeCore } from '#node/core/node.js';
 import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { nodeId } from '#raft/types.js';
@@ -39,6 +40,8 @@ export class Site {
   isClientPortClosed = false;
   /** What the index of past audits would report, which is not simulated. */
   indexWarnings: readonly NodeWarning[] = [];
+  /** A holdover that only `report` sees, because a simulated clock needs hours to get into one. */
+  holdover: { readonly ageS: number; readonly leftS: number } | null = null;
   readonly #hungWrites: (() => void)[] = [];
   readonly #context: NodeContext;
   readonly #peers: () => readonly Site[];
@@ -103,14 +106,23 @@ export class Site {
     if (core === null) throw new Error('the node does not run');
     const link = [...this.#silences.warnings, ...this.#links.warnings];
     const warnings = { link, disk: this.#progress.warnings, index: this.indexWarnings };
+    const { environment } = core.options;
+    const { holdover } = this;
+    const now = environment.clockReading();
+    const reading = holdover === null ? now : ({ ...now, state: 'holdover' } as const);
+    const clockStatus = holdover && {
+      holdoverSinceMono: now.mono - BigInt(holdover.ageS * S),
+      servesUntilMono: now.mono + BigInt(holdover.leftS * S),
+    };
+    const options = { ...core.options, environment: { ...environment, clockReading: () => reading } };
     return reportOf({
-      core,
+      core: { options, stateMachine: core.stateMachine },
       raft: core.raft,
       served: {
         impairments: () => this.unready,
         explainedImpairments: [...core.impairmentDetails(), ...this.#progress.impairments],
         findings: (logged = []) => joinFindings({ warnings, notes: {} }, logged, this.unready),
-        clockStatus: null,
+        clockStatus: clockStatus as ClockStatus | null,
       },
       service: this.#service,
       logged: this.board.all,

@@ -172,3 +172,18 @@ test('a follower mails its own hung disk', async (t) => {
     mails.join(),
   );
 });
+
+test('a holdover is mailed after fifteen minutes, with the time that is left', async (t) => {
+  const world = await MailingCluster.start(t);
+  const [site] = world.followers;
+  site.holdover = { ageS: 9 * 60, leftS: 3 * 3600 };
+  await world.wait(HOUR);
+  t.is(world.takeMails().length, 0, 'a holdover of less than ten minutes is only a note');
+  site.holdover = { ageS: 10 * 60, leftS: 3 * 3600 };
+  await world.wait(5);
+  t.is(world.takeMails().length, 0);
+  await world.wait(1);
+  const mails = world.takeMails();
+  t.deepEqual(mails.map(gist), [from(site, 'Alarm clockState')]);
+  t.regex(mails[0]?.text ?? '', /A clock stays in holdover[^]*for 10 min.*for another 3 h/);
+});
