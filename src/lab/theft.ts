@@ -7,7 +7,9 @@ import { join } from 'node:path';
 import { readResponse } from '#agent/core/tokens.js';
 import { shellQuote } from '#base/safe-text.js';
 import { clusterSource } from '#operations/auditor/evidence/source.js';
-import { logJudge } from '#operations/auditor/evidence/token-judge.js';
+import { answerToken } from '#evidence/answer/explain-token.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
+import { logGatherer } from '#operations/auditor/evidence/log-gatherer.js';
 import { unitsInCluster } from '#operations/auditor/evidence/unit-directory.js';
 import type { Narration } from '#console/view/lab/api.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
@@ -15,7 +17,7 @@ import { spkiOf } from '#platform/pki/signer.js';
 import { planReport, submitSteps } from '#operations/procedures/key-compromise.js';
 import { checkFolder } from '#verifier/documents/check.js';
 import { openFolder } from '#verifier/documents/folder.js';
-import { isCovered, type Shown } from '#evidence/answer/answer.js';
+import { isCovered, type Shown } from '#evidence/moment/rules/answer.js';
 import { shownResult, type RowAnswer } from '#verifier/documents/rows.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { headwords } from '#verifier/documents/output/table.js';
@@ -94,11 +96,12 @@ async function stampGenuine(
 
 async function answerFor({ cluster, trust }: Laboratory, pdf: Uint8Array): Promise<Shown<RowAnswer>> {
   const connection = cluster.operator.forTask();
-  const judge = logJudge(
+  const log = logGatherer(
     await unitsInCluster(cluster.access),
     (client) => clusterSource(connection, client),
     trust,
   );
+  const judge: Judge = async (token) => answerToken([{ log: await log.gather(token) }]);
   const file = { name: 'invoice.pdf', open: () => Promise.resolve(bytesSource(pdf)) };
   const { value: checked } = await checkFolder(await openFolder([file]), judge, {}).next();
   return checked?.result ? shownResult(checked.result) : 'noStamp';

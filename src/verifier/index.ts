@@ -36,7 +36,7 @@ export type { TimeAnswer, TimeQuestion } from './entry/time.js';
 export type { CertificateAnswer, SentCertificate } from './entry/certificate.js';
 export type { NextStep } from '#evidence/answer/next-step.js';
 export type { ReasonCode } from '#evidence/reasons/reason.js';
-export type { Answer } from '#evidence/answer/answer.js';
+export type { Answer } from '#evidence/moment/rules/answer.js';
 export type { Overdue } from '#evidence/age/overdue.js';
 export type { Basis } from '#evidence/moment/basis.js';
 export type { RefusalFields } from './documents/output/refusal.js';

@@ -15,7 +15,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { readInstant } from '#platform/files/written-instant.js';
 import type { ClusterAccess, Connection } from '#operations/cluster-client/connection.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
-import { labelOf, parseTypedMoment, utcMomentOf } from '#evidence/answer/leap-seconds.js';
+import { labelOf, parseTypedMoment, utcMomentOf } from '#evidence/moment/question/leap-seconds.js';
 import { describeAnchors } from '#evidence/messages/details/anchor.js';
 import { describeMoment, describeRefusal } from '#evidence/messages/answers.js';
 import { trustOfGenesis, type VerifiedBundle } from '#evidence/certificate/bundle.js';

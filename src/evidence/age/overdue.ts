@@ -12,8 +12,8 @@
 
 import { min } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
-import type { Answer, Judged, Missing } from '../answer/answer.js';
-import { MAX_DOUBTS_AGE, type Findings } from '../answer/findings.js';
+import type { Answer, Judged, Missing } from '../moment/rules/answer.js';
+import { MAX_DOUBTS_AGE, type Findings } from '../moment/doubts/findings.js';
 import { coveredAnswer } from '../moment/rules/device.js';
 
 /** Why a provisional answer cannot just wait. If several causes apply, the first is named. */

@@ -4,11 +4,11 @@ import { ageOf } from '../age/overdue.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
 import { signedAtOf } from '../moment/evidence.js';
 import { withoutProspects, type Reason } from '../reasons/reason.js';
-import { conclude, type Judged } from './answer.js';
+import { conclude, type Judged } from '../moment/rules/answer.js';
 import { coveredReasons } from './covered-reason.js';
 import { contradictionReasons, doubtReasons } from './doubt-reasons.js';
-import { findingsOfCertificate, type DoubtSources } from './findings.js';
-import { leapTableOf } from './leap-seconds.js';
+import { findingsOfCertificate, type DoubtSources } from '../moment/doubts/findings.js';
+import { leapTableOf } from '../moment/question/leap-seconds.js';
 import type { StepFacts } from './next-step.js';
 
 /** The answer about a certificate, with the audit that it is about. */

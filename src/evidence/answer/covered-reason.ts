@@ -9,7 +9,7 @@ import { isOutdated, type Outdated } from '../age/overdue.js';
 import { isConfirmed } from '../moment/recording.js';
 import { applyRules } from '../moment/rules/rule.js';
 import type { Reason } from '../reasons/reason.js';
-import { shownAnswer, type Judged } from './answer.js';
+import { shownAnswer, type Judged } from '../moment/rules/answer.js';
 import { prospectReasons, type Prospects } from './prospects.js';
 
 export const reasonRules = [

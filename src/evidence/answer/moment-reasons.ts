@@ -28,6 +28,13 @@ export function momentReasons(judged: JudgedMoment): readonly Reason[] {
   ]);
 }
 
+const hasOtherSigner = ({ signer }: JudgedMoment): boolean =>
+  signer?.registered === false && ['ANOTHER_SIGNER', 'NO_AUDIT_BEFORE'].includes(signer.because);
+
+/** Whether newer evidence of the same TSA may name a signer that this evidence does not know. */
+export const mayNameSignerLater = (judged: JudgedMoment): boolean =>
+  (lacksFinalEvidence(judged) || lacksEvidence(judged)) && !hasOtherSigner(judged);
+
 /** Whether the answer is Not shown because a part of the evidence is missing, which a newer proof file may have. */
 function lacksEvidence(judged: JudgedMoment): boolean {
   const { answer, mayBeForbidden, clock, doubts, failure, group, signer, unexplained } = judged;
@@ -119,11 +126,9 @@ const isNoWithheldForRecovery = (judged: JudgedMoment): boolean =>
 
 /** Which other evidence could decide. Empty unless this evidence is of another device, or may lack a record that would take back a No. */
 function undecidedReasons(judged: JudgedMoment): readonly Reason[] {
-  const { answer, mayBeForbidden, signer } = judged;
-  const hasOtherSigner =
-    signer?.registered === false && ['ANOTHER_SIGNER', 'NO_AUDIT_BEFORE'].includes(signer.because);
+  const { answer, mayBeForbidden } = judged;
   if (judged.isOfOtherDevice)
-    return answer === 'notShown' && hasOtherSigner ? [{ code: 'GET_EVIDENCE_OF_SIGNER' }] : [];
+    return answer === 'notShown' && hasOtherSigner(judged) ? [{ code: 'GET_EVIDENCE_OF_SIGNER' }] : [];
   if (!mayBeForbidden) return [];
   const own = decidingDevice(judged);
   const prohibition = [own, ...judged.group.flatMap((member) => member.judged ?? [])]

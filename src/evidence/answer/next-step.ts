@@ -7,7 +7,7 @@ import type { TaiNs } from '#base/time/types.js';
 import type { Reason } from '../reasons/reason.js';
 import type { NextStep, Row } from '../reasons/row.js';
 import { reasonTable } from '../reasons/table.js';
-import { isYes } from './answer.js';
+import { isYes } from '../moment/rules/answer.js';
 import type { Verdict } from './token-verdict.js';
 
 export type { NextStep };

@@ -8,7 +8,13 @@ import type { JudgedMoment, SignerAnswer } from '../moment/index.js';
 import type { RecordAnswer } from '../moment/recording.js';
 import type { Restriction } from '../moment/restriction.js';
 import type { Reason } from '../reasons/reason.js';
-import { clockAnswer, issuingAnswer, recordAnswer, signerAnswer, type PartAnswer } from './answer.js';
+import {
+  clockAnswer,
+  issuingAnswer,
+  recordAnswer,
+  signerAnswer,
+  type PartAnswer,
+} from '../moment/rules/answer.js';
 
 export interface Part {
   readonly field: 'clock' | 'issuing' | 'doubts' | 'signer' | 'record';

@@ -7,7 +7,7 @@ import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed } from '../moment/recording.js';
 import type { Reason } from '../reasons/reason.js';
-import { shownAnswer } from './answer.js';
+import { shownAnswer } from '../moment/rules/answer.js';
 
 export const bestProspect = (withoutInterlock: boolean, isTokenConfirmed: boolean): Reason => ({
   code: 'CAN_BECOME_YES',

@@ -1,6 +1,4 @@
-/** The rankings of answers, such as from Yes to Altered. Each ranking picks the deciding answer in a different case: among stamps, TAAs or devices. */
-
-import type { Answer } from './answer.js';
+/** The ranking of answers from Yes to Altered, which picks the deciding answer among stamps, files or TAAs. */
 
 /**
  * How bad an answer is for the holder, from the least to the most grave, with the findings about a document among the answers.
@@ -31,22 +29,7 @@ export const byGravity = [
   'altered',
 ] as const;
 
-/** Several devices that may each have made the token. A No comes last, because it says nothing against a token of another device. */
-const ofDevices: readonly Answer[] = [
-  'altered',
-  'yes',
-  'yesWithoutInterlock',
-  'provisional',
-  'inDoubt',
-  'notShown',
-  'no',
-];
+type Ranked = (typeof byGravity)[number];
 
-const inOrderOf =
-  <T>(order: readonly T[]) =>
-  (a: T, b: T): number =>
-    order.indexOf(a) - order.indexOf(b);
-
-export const leastGraveFirst = inOrderOf(byGravity);
-export const gravestFirst = inOrderOf(byGravity.toReversed());
-export const decidingDeviceFirst = inOrderOf(ofDevices);
+export const leastGraveFirst = (a: Ranked, b: Ranked): number => byGravity.indexOf(a) - byGravity.indexOf(b);
+export const gravestFirst = (a: Ranked, b: Ranked): number => leastGraveFirst(b, a);

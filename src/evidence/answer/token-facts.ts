@@ -1,6 +1,6 @@
 /**
  * The facts that one *source* proves about a token. A source is an evidence file, or all brackets from one *history* (the log between two
- * recoveries). ./from-facts.ts combines the facts of all sources and all TAAs.
+ * recoveries). ./decide/sum.ts combines the facts of all sources and all TAAs.
  *
  * Facts about single audits cannot be combined across a recovery or between devices. For example, a pass of one host and a lease of another
  * make no Yes. So a source judges its own audits (../moment/rules), and states only the outcome here.
@@ -15,7 +15,7 @@ import type { JudgedMoment } from '../moment/index.js';
 import type { Reason } from '../reasons/reason.js';
 import type { UnitCertificate } from '../time-stamp-token.js';
 import { doubtReasons } from './doubt-reasons.js';
-import { isTheftOf } from './theft.js';
+import { isTheftOf } from '../moment/doubts/theft.js';
 
 /** From the gravest to the least grave. */
 export const objectionKinds = [

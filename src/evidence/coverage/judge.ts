@@ -10,13 +10,13 @@ import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
 import { beginningOf, monthAt } from '#base/time/month.js';
 import { DAY, NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { ageOf, isOld } from '../age/overdue.js';
-import { conclude, recordAnswer } from '../answer/answer.js';
+import { conclude, recordAnswer } from '../moment/rules/answer.js';
 import { coveredReasons } from '../answer/covered-reason.js';
 import { doubtReasons } from '../answer/doubt-reasons.js';
-import { findingsOf, type Findings } from '../answer/findings.js';
+import { findingsOf, type Findings } from '../moment/doubts/findings.js';
 import { groundReasons } from '../answer/moment-reasons.js';
 import { recordReasons } from '../answer/parts.js';
-import { theftAmong } from '../answer/theft.js';
+import { theftAmong } from '../moment/doubts/theft.js';
 import {
   certificatesOfKey,
   noFacts,
@@ -25,13 +25,13 @@ import {
   type TokenFacts,
 } from '../answer/token-facts.js';
 import {
-  bareVerdict,
+  bareOutcome,
   forgedToken,
   summariseGrounds,
   withReasons,
   type Outcome,
-  type Verdict,
-} from '../answer/token-verdict.js';
+  type SourceOutcome,
+} from '../answer/outcome.js';
 import { unitName } from '../answer/tsa-name.js';
 import type { Closing } from '../doubts/closing.js';
 import { doubtsAbout } from '../doubts/doubt.js';
@@ -109,7 +109,7 @@ export function judgeByCoverage(
   evidence: VerifiedEvidence,
   token: TimeStampToken,
   context: CoverageContext,
-): Verdict | null {
+): SourceOutcome | null {
   const units = [...evidence.certificates.values()];
   const match = matchUnit(token.signer, token.seconds, units, context.verifier);
   const signature = match?.isNamed === true ? 'sound' : checkSignature(token, units);
@@ -144,11 +144,13 @@ export function adviceForAnnouncedUnit(
   evidence: VerifiedEvidence,
   token: TimeStampToken,
   context: CoverageContext,
-): Verdict | null {
+): SourceOutcome | null {
   if (!isAnnounced(evidence.announced, token)) return null;
-  const { reasons, askAgainAt } = answerInGap({ ...context, evidence, token });
-  const verdict: Verdict = { ...bareVerdict('notShown', reasons), isOfOtherDevice: true };
-  return askAgainAt === undefined ? { ...verdict, isSignerUnknown: true } : { ...verdict, askAgainAt };
+  const { reasons, askAgainAt, closed } = answerInGap({ ...context, evidence, token });
+  const outcome: SourceOutcome = { ...bareOutcome('notShown', reasons), isOfOtherDevice: true };
+  if (askAgainAt !== undefined) return { ...outcome, askAgainAt };
+  const lacksFinalEvidence = closed !== undefined && !hasStatementFor(evidence, token);
+  return { ...outcome, isSignerUnknown: true, ...(lacksFinalEvidence && { mayBecomeKnown: true }) };
 }
 
 interface Query extends CoverageContext {

@@ -1,7 +1,7 @@
 /** Finds the doubts that are in force near a moment but do not apply to that moment. The details of an answer list them, so as not to seem to hide them. */
 
 import type { TaiInterval } from '#base/time/types.js';
-import { certificateOf } from '../answer/findings.js';
+import { certificateOf } from '../moment/doubts/findings.js';
 import { doubtsAbout, intersects, isWithdrawn, type Doubt } from '../doubts/doubt.js';
 import type { DeviceCase } from '../moment/cases/device-case.js';
 import { doubtsOfDevice } from '../moment/device.js';

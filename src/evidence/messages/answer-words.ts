@@ -1,6 +1,6 @@
 /** The label and the colour with which each answer of a verifier, such as Yes or In doubt, is shown. */
 
-import type { Answer, Shown } from '../answer/answer.js';
+import type { Answer, Shown } from '../moment/rules/answer.js';
 import { bilingual, type Bilingual, type Tone } from './text.js';
 
 export const answers: Readonly<Record<Shown<Answer>, readonly [Exclude<Tone, 'plain'>, Bilingual]>> = {

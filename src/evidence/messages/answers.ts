@@ -13,11 +13,11 @@ import {
   type Answer,
   type Judged,
   type Shown,
-} from '../answer/answer.js';
+} from '../moment/rules/answer.js';
 import { certifiedReason, type JudgedCertificate } from '../answer/certificate.js';
 import { overdueReasons } from '../answer/covered-reason.js';
 import { contradictionReasons, doubtReasons } from '../answer/doubt-reasons.js';
-import type { Findings } from '../answer/findings.js';
+import type { Findings } from '../moment/doubts/findings.js';
 import {
   decidingDevice,
   findDecisivePart,

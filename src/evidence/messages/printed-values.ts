@@ -5,7 +5,7 @@
 
 import { safeText } from '#base/safe-text.js';
 import { abs } from '#base/time/arithmetic.js';
-import { leapTableOf } from '../answer/leap-seconds.js';
+import { leapTableOf } from '../moment/question/leap-seconds.js';
 import { bilingual, instant, length, untranslated, wholeSecond, type Bilingual, type Line } from './text.js';
 import { sourceName } from './certificate.js';
 import { midpoint, type Difference, type TimeAuditStatement } from '../certificate/statement.js';

@@ -15,9 +15,9 @@ import {
   signerAnswer,
   type Missing,
   type PartAnswer,
-} from '../answer/answer.js';
-import { certificateOf, findingsOf, knownDoubts, type Findings } from '../answer/findings.js';
-import { leapTableOf } from '../answer/leap-seconds.js';
+} from './rules/answer.js';
+import { certificateOf, findingsOf, knownDoubts, type Findings } from './doubts/findings.js';
+import { leapTableOf } from './question/leap-seconds.js';
 import {
   concernsDevice,
   doubtsAbout,

@@ -10,10 +10,10 @@
  *   basis            [─ gate ─][── hostClock ──][─── gate ──]
  */
 
-import { isCovered } from '../answer/answer.js';
+import { isCovered } from './rules/answer.js';
 import { max, min } from '#base/time/arithmetic.js';
 import { taiNs, type TaiInterval } from '#base/time/types.js';
-import { missingByDoubts, type Missing } from '../answer/answer.js';
+import { missingByDoubts, type Missing } from './rules/answer.js';
 import { weakestBasis, wrongClockBeside, type Basis } from './basis.js';
 import type { DeviceCase } from './cases/device-case.js';
 import { doubtsOfDevice, findingsAbout, isOlderThan, judgeDevice } from './device.js';

@@ -1,7 +1,7 @@
 /**
  * Decides whether the evidence proves that this TAA served the device at a moment. When a TSA moves to a new TAA, the old TAA's evidence gives
  * No for all later tokens, although they may be good. So a TAA's answer counts against another TAA's answer only for the moments at which the
- * former served the device (../answer/several-taas.ts).
+ * former served the device (../answer/decide/token.ts).
  *
  *   audits   ───── pass ── pass ──────── pass ── stop ──── pass ── fail ──── fail ── pass ── stop ─────
  *   leases           [───────────] lapse   [─────]           [─────]                   [─────]

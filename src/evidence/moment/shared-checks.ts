@@ -9,7 +9,7 @@
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import { constantContentKey, contentKey, remembering } from '#base/caches/remember.js';
-import { newestDoubts } from '../answer/findings.js';
+import { newestDoubts } from './doubts/findings.js';
 import { verifyCertificateBundle, type BundleTrust } from '../certificate/bundle.js';
 import { MAX_DOUBTS_FILE_BYTES } from '../doubts/file.js';
 import { kindOfEvidence } from '../file-kinds.js';

@@ -1,17 +1,18 @@
 /**
- * Derives the facts that brackets prove about a token or a moment, for ./decision.ts. All brackets of one *history* (the log between two
+ * Derives the facts that brackets prove about a token or a moment, for ./outcomes.ts. All brackets of one *history* (the log between two
  * recoveries) are read together as one source, because each bracket may hold a pass or a release from a stop that another lacks. The numbers
  * of records repeat after a recovery, so two histories are two sources.
  */
 
+import { mayNameSignerLater } from '../answer/moment-reasons.js';
 import { noFacts } from '../answer/token-facts.js';
-import { saysTheSame, summariseMoment, type Verdict } from '../answer/token-verdict.js';
+import { saysTheSame, summariseMoment, type SourceOutcome } from '../answer/outcome.js';
 import type { Evidence } from '../moment/evidence.js';
 import { judgeFiles, type JudgedMoment, type MomentQuery, type MomentRefusal } from '../moment/index.js';
 import type { SharedChecks } from '../moment/shared-checks.js';
 import { unitCertificatesIn } from '../moment/units.js';
 import { isNamed, type TimeStampToken } from '../time-stamp-token.js';
-import type { DecisionContext, JudgedSource } from './decision.js';
+import type { OutcomeContext, JudgedSource } from './outcomes.js';
 import { historyOf } from './loose-audits.js';
 import { joined, type Source } from './sources.js';
 
@@ -31,7 +32,7 @@ type JudgeSource = (source: Source, recoveries?: number) => JudgedBrackets;
 export function judgeBrackets(
   query: MomentQuery,
   sources: readonly Source[],
-  context: DecisionContext,
+  context: OutcomeContext,
 ): BracketSources {
   const given = sources.filter(({ brackets }) => brackets.length > 0);
   const refused = new Map<Source, MomentRefusal>();
@@ -67,8 +68,8 @@ export function judgeBrackets(
       // For example, a question about a time is about one device, and these may be the brackets of two.
       return ofHistory.judged.ok ? ofHistory : own.map((source) => judgeOwn(source));
     });
-  const saysNothing = ({ verdict }: JudgedBrackets): boolean =>
-    verdict.answer === 'notShown' && (query.token === null || verdict.isOfOtherDevice === true);
+  const saysNothing = ({ outcome }: JudgedBrackets): boolean =>
+    outcome.answer === 'notShown' && (query.token === null || outcome.isOfOtherDevice === true);
   // The reader is then better served by learning that the files are from both sides of a recovery.
   if (damaged.length === 0 && sound.every(saysNothing))
     return { brackets: sound.map((one) => ({ ...one, judged: refusal })), refused };
@@ -81,7 +82,7 @@ function readTogether(sources: readonly Source[], judge: JudgeSource): JudgedBra
   if (sources.length === 1 || !together.judged.ok) return together;
   for (const source of sources.toReversed()) {
     const alone = judge(source);
-    if (saysTheSame(alone.verdict, together.verdict)) return alone;
+    if (saysTheSame(alone.outcome, together.outcome)) return alone;
   }
   return together;
 }
@@ -94,7 +95,7 @@ function sourceJudge(
   { fromLog, ...query }: MomentQuery,
   { lists }: Source,
   shown: number,
-  { opener: { checks, verifier }, doubts, inLog, now }: DecisionContext,
+  { opener: { checks, verifier }, doubts, inLog, now }: OutcomeContext,
 ): JudgeSource {
   const context = {
     lists,
@@ -112,13 +113,17 @@ function sourceJudge(
     const opened = brackets.map((bracket) => bracket.opened);
     const judged = judgeFiles(opened, { ...query, ...(isFetched === true && { fromLog }) }, context);
     const summary = summariseMoment(judged);
-    const verdict: Verdict = judged.ok
+    const outcome: SourceOutcome = judged.ok
       ? { ...summary, facts: { ...(summary.facts ?? noFacts), recoveries } }
       : { ...summary, ...SAYS_NOTHING };
     const isUnknown = query.token !== null && isSignerUnknown(judged, query.token, source, checks);
+    const unknown: Partial<SourceOutcome> = {
+      isSignerUnknown: true,
+      ...(judged.ok && mayNameSignerLater(judged) && { mayBecomeKnown: true }),
+    };
     return {
       judged,
-      verdict: isUnknown ? { ...verdict, isSignerUnknown: true } : verdict,
+      outcome: isUnknown ? { ...outcome, ...unknown } : outcome,
       devices: [...new Set(opened.flatMap(({ device }) => device ?? []))],
       files: () => brackets.map(({ bytes }) => bytes),
     };

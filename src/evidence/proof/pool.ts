@@ -5,7 +5,7 @@
  *
  * Two kinds of evidence speak about a token. A *bracket* holds the audits around the token. A bracket is *settled* if it was fetched so late
  * that no stop or failure can be recorded any more. A coverage *statement* is made when its whole day is settled. A statement lists the
- * periods that get a Yes, and gives no reason for the other periods. ./decision.ts collects the facts of both kinds.
+ * periods that get a Yes, and gives no reason for the other periods. ./outcomes.ts collects the facts of both kinds.
  *
  * Invariant: the answer does not depend on the order in which the files were added.
  */
@@ -17,11 +17,14 @@ import type { TaiNs } from '#base/time/types.js';
 import { JUST_FETCHED, timeOfAgeing, type PresentOrFetched } from '../age/present.js';
 import { certificateWithDoubts, type JudgedCertificate } from '../answer/certificate.js';
 import { OutsideDateDemand } from '../answer/outside-date.js';
-import type { Theft } from '../answer/theft.js';
+import type { Theft } from '../moment/doubts/theft.js';
 import type { BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { EvidenceFileRefusal } from '../coverage/file.js';
 import { summariseEvidence, type EvidenceSummary } from '../coverage/judge.js';
-import { unverifiedEvidence, type Verdict } from '../answer/token-verdict.js';
+import { answerToken } from '../answer/explain-token.js';
+import { unverifiedEvidence } from '../answer/outcome.js';
+import type { EvidenceFacts, OutsideDateFacts } from '../answer/taa-facts.js';
+import type { Verdict } from '../answer/token-verdict.js';
 import type { Doubt } from '../doubts/doubt.js';
 import { verifyDoubts } from '../doubts/file.js';
 import { kindOfEvidence, recogniseEvidence } from '../file-kinds.js';
@@ -34,7 +37,7 @@ import {
 } from '../moment/index.js';
 import { filesHolding, hourOf, listFileName } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
-import { decide, type JudgedSource } from './decision.js';
+import { collectOutcomes, type JudgedSource } from './outcomes.js';
 import { hourlyListIn } from './hourly-list.js';
 import { excerptsOfLists } from './list-excerpts.js';
 import { looseSourcesFor, type LooseAudits } from './loose-audits.js';
@@ -64,15 +67,17 @@ export interface PoolOptions {
   readonly outsideDateRoots?: readonly Uint8Array[] | undefined;
 }
 
-/** The verdict about a token, and the files that give it. */
+/** The facts about a token, and the files that prove them. */
 export interface PoolAnswer {
-  readonly verdict: Verdict | null;
+  readonly facts: EvidenceFacts;
   /** For `encodeProofFile`. Empty if there is no evidence for the token. */
   readonly parts: () => readonly Uint8Array[];
 }
 
 /** The answer to a question about a token or a time, with what lies behind it. */
 export interface DetailedAnswer extends PoolAnswer {
+  /** By this pool alone. Null if no evidence concerns the question. */
+  readonly verdict: Verdict | null;
   /** What the single audits say; null if no source has any. */
   readonly byAudits: JudgedMoment | MomentRefusal | null;
   /** False if a coverage statement or the demand for an outside date decides, and not `byAudits`. */
@@ -237,7 +242,7 @@ export class PooledEvidence {
     const { token } = query;
     const sources = this.#sourcesOf(query, further);
     if ('ok' in sources) return refusedAnswer(sources);
-    const decision = decide(query, sources, {
+    const collected = collectOutcomes(query, sources, {
       opener: this.#opener,
       doubts: this.#doubts,
       inLog,
@@ -245,17 +250,19 @@ export class PooledEvidence {
       cluster: this.#trust.clusterId,
       tokenVerifier: this.#tokenVerifier,
     });
-    const summed = decision.verdict;
-    const verdict = summed && token ? this.#withOutsideDate(summed, token, sources) : summed;
+    const outsideDate = token === null ? undefined : this.#findOutsideDate(token, sources);
+    const facts = { outcomes: collected.outcomes, outsideDate };
+    const verdict = answerToken([{ files: facts }]);
     const lists =
-      token === null ? [] : decision.listedBy.map((device) => listFileName(device, hourOf(token)));
+      token === null ? [] : collected.listedBy.map((device) => listFileName(device, hourOf(token)));
     return {
+      facts,
       verdict,
-      parts: () => (verdict && token ? this.#partsOf(decision.counted(), verdict, token, sources) : []),
-      byAudits: decision.byAudits,
-      isByAudits: decision.isByAudits && this.#demand === undefined,
+      parts: () => (verdict && token ? this.#partsOf(collected.counted(), verdict, token, sources) : []),
+      byAudits: collected.byAudits,
+      isByAudits: collected.isByAudits && this.#demand === undefined,
       usefulLists: [...new Set([...(verdict?.missingLists ?? []), ...lists])],
-      replacedProofs: proofsAmong(decision.replaced, further),
+      replacedProofs: proofsAmong(collected.replaced, further),
     };
   }
 
@@ -304,17 +311,16 @@ export class PooledEvidence {
     return [...counted.flatMap(({ files }) => files()), ...doubts, ...excerptsOfLists(lists, token)];
   }
 
-  #withOutsideDate(verdict: Verdict, token: TimeStampToken, sources: readonly Source[]): Verdict {
-    if (this.#demand === undefined) return verdict;
+  #findOutsideDate(token: TimeStampToken, sources: readonly Source[]): OutsideDateFacts | undefined {
+    if (this.#demand === undefined) return undefined;
     const { lists, coverage } = joined(sources);
-    const dated = this.#demand.applyTo(verdict, token, lists);
-    if (dated.outsideDate?.timing === 'inTime' || coverage.length === 0) return dated;
+    const facts = this.#demand.findFacts(token, lists);
     // A proof that was saved before the anchor shows the record, so nothing else would ask for the hourly file.
     const holding = filesHolding(lists, token);
-    if (holding.length === 0 || holding.some(({ hour }) => hour !== undefined)) return dated;
+    if (coverage.length === 0 || holding.some(({ hour }) => hour !== undefined)) return facts;
     return {
-      ...dated,
-      missingLists: [...new Set(holding.map(({ device }) => listFileName(device, hourOf(token))))],
+      ...facts,
+      hourlyLists: [...new Set(holding.map(({ device }) => listFileName(device, hourOf(token))))],
     };
   }
 
@@ -398,14 +404,19 @@ export class PooledEvidence {
   }
 }
 
-const refusedAnswer = (refusal: EvidenceFileRefusal): DetailedAnswer => ({
-  verdict: unverifiedEvidence({ codes: [refusal.code], message: causeOfRefusal(refusal).message }),
-  parts: () => [],
-  byAudits: causeOfRefusal(refusal),
-  isByAudits: true,
-  usefulLists: [],
-  replacedProofs: new Map(),
-});
+function refusedAnswer(refusal: EvidenceFileRefusal): DetailedAnswer {
+  const byAudits = causeOfRefusal(refusal);
+  const facts = { outcomes: [unverifiedEvidence({ codes: [refusal.code], message: byAudits.message })] };
+  return {
+    facts,
+    verdict: answerToken([{ files: facts }]),
+    parts: () => [],
+    byAudits,
+    isByAudits: true,
+    usefulLists: [],
+    replacedProofs: new Map(),
+  };
+}
 
 function proofsAmong(
   refused: ReadonlyMap<Source, MomentRefusal>,

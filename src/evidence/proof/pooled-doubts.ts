@@ -1,7 +1,7 @@
 /** Keeps the verified doubts files of an evidence pool (./pool.ts) by device. A doubt counts for every token, whichever file contained the doubt. */
 
 import { equalBytes } from '#base/bytes.js';
-import { isTheftOf, isWithdrawnSince, type Theft } from '../answer/theft.js';
+import { isTheftOf, isWithdrawnSince, type Theft } from '../moment/doubts/theft.js';
 import type { Closing } from '../doubts/closing.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import {

@@ -90,7 +90,10 @@ export function askAboutMoment<File extends SupportingFile>(
   for (const { replacedProofs } of answers) pooled.setAsideProofs(replacedProofs);
   // A time says nothing about a key, so only the TAA of the given audits answers for it.
   const verdicts = answers.map((one) => one.verdict);
-  const verdict = query.token === null ? (verdicts.find(Boolean) ?? null) : pools.combine(verdicts);
+  const verdict =
+    query.token === null
+      ? (verdicts.find(Boolean) ?? null)
+      : pools.combine(answers.map(({ facts }) => facts));
   const decidingAt = answers.findIndex((one) => one.verdict === verdict || one.by.taa === verdict?.taa);
   const deciding = answers[Math.max(0, decidingAt)] as DetailedAnswer & { readonly by: TaaPool };
   const { by, byAudits } = deciding;

@@ -4,7 +4,7 @@
  * is given". So an unusable file makes the check fail only if the answer lacks evidence of that file's kind.
  */
 
-import type { Judged } from '../answer/answer.js';
+import type { Judged } from '../moment/rules/answer.js';
 import type { Verdict } from '../answer/token-verdict.js';
 import type { EvidenceKind } from '../file-kinds.js';
 import type { JudgedMoment } from '../moment/index.js';

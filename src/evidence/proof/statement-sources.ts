@@ -1,9 +1,9 @@
-/** Derives the facts that the coverage statements in each evidence file prove about a token, for ./decision.ts. */
+/** Derives the facts that the coverage statements in each evidence file prove about a token, for ./outcomes.ts. */
 
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { contradictionReasons } from '../answer/doubt-reasons.js';
-import { withReasons, type Verdict } from '../answer/token-verdict.js';
+import { withReasons, type SourceOutcome } from '../answer/outcome.js';
 import { excerptOfEvidence, type VerifiedEvidence } from '../coverage/file.js';
 import { adviceForAnnouncedUnit, judgeByCoverage } from '../coverage/judge.js';
 import type { MergedDoubts } from '../doubts/histories.js';
@@ -11,7 +11,7 @@ import { theftsReportedElsewhere } from '../moment/cases/key-holder.js';
 import { matchUnit } from '../moment/unit-match.js';
 import { isNamed, type TimeStampToken } from '../time-stamp-token.js';
 import type { JudgedBrackets } from './bracket-sources.js';
-import type { DecisionContext, JudgedSource } from './decision.js';
+import type { OutcomeContext, JudgedSource } from './outcomes.js';
 import { evidenceOfKey } from './evidence-of-key.js';
 import type { PooledDoubts } from './pooled-doubts.js';
 import type { Source } from './sources.js';
@@ -24,13 +24,13 @@ export function judgeStatements(
   token: TimeStampToken,
   { coverage, lists }: Source,
   brackets: readonly JudgedBrackets[],
-  { doubts: pooled, now, tokenVerifier, cluster }: DecisionContext,
+  { doubts: pooled, now, tokenVerifier, cluster }: OutcomeContext,
 ): readonly JudgedSource[] {
-  const isAccuracyJudged = brackets.some(({ verdict }) => verdict.isAccuracyDisproved === true);
+  const isAccuracyJudged = brackets.some(({ outcome }) => outcome.isAccuracyDisproved === true);
   const context = { lists, now, closed: pooled.closed, verifier: tokenVerifier, cluster, isAccuracyJudged };
   const doubtsFor = (evidence: VerifiedEvidence): readonly MergedDoubts[] =>
     evidence.doubts.map((own) => pooled.of(own.device) ?? own);
-  const sourceOf = (evidence: VerifiedEvidence, verdict: Verdict): JudgedSource => {
+  const sourceOf = (evidence: VerifiedEvidence, outcome: SourceOutcome): JudgedSource => {
     const doubts = doubtsFor(evidence);
     const contradiction = doubts.find((one) => one.contradiction)?.contradiction;
     const files = (): readonly Uint8Array[] => {
@@ -40,15 +40,15 @@ export function judgeStatements(
       return [excerptOfEvidence(evidence, token.made, unit)];
     };
     const devices = doubts.map(({ device }) => device);
-    return { verdict: withReasons(verdict, contradictionReasons(contradiction)), devices, files };
+    return { outcome: withReasons(outcome, contradictionReasons(contradiction)), devices, files };
   };
   const judge = (evidence: VerifiedEvidence): JudgedSource | null => {
     const doubts = doubtsFor(evidence);
     const first = judgeByCoverage({ ...evidence, doubts }, token, context);
     // The first answer tells which key has signed the token.
     const completed = first?.facts?.key && addTheftsFromOtherDevices(first.facts.key, doubts, pooled);
-    const verdict = completed ? judgeByCoverage({ ...evidence, doubts: completed }, token, context) : first;
-    return verdict && sourceOf(evidence, verdict);
+    const outcome = completed ? judgeByCoverage({ ...evidence, doubts: completed }, token, context) : first;
+    return outcome && sourceOf(evidence, outcome);
   };
   // No statement names a unit that never had a covered period. A bracket can prove the unit, and the statement then shows the gap.
   const judgeWithUnitOfBracket = (evidence: VerifiedEvidence): JudgedSource | null => {
@@ -65,14 +65,14 @@ export function judgeStatements(
   const sources = coverage.flatMap(
     (evidence) => (ofKey.has(evidence) ? judge(evidence) : null) ?? judgeWithUnitOfBracket(evidence) ?? [],
   );
-  if (sources.length > 0) return sources.sort((a, b) => detailOf(b.verdict) - detailOf(a.verdict));
+  if (sources.length > 0) return sources.sort((a, b) => detailOf(b.outcome) - detailOf(a.outcome));
   return coverage.flatMap((evidence) => {
-    const verdict = adviceForAnnouncedUnit({ ...evidence, doubts: doubtsFor(evidence) }, token, context);
-    return verdict === null ? [] : { verdict, devices: [], files: () => [] };
+    const outcome = adviceForAnnouncedUnit({ ...evidence, doubts: doubtsFor(evidence) }, token, context);
+    return outcome === null ? [] : { outcome, devices: [], files: () => [] };
   });
 }
 
-const detailOf = ({ facts, missingLists }: Verdict): number =>
+const detailOf = ({ facts, missingLists }: SourceOutcome): number =>
   Number(facts?.isSettled === true) + Number(missingLists !== undefined);
 
 /** Null unless only the files of other devices report the theft of this key. */

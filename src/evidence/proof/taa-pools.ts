@@ -11,7 +11,9 @@ import type { SignatureVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { PresentOrFetched } from '../age/present.js';
-import { combineAnswers, keysAtStake } from '../answer/several-taas.js';
+import { keysAtStake } from '../answer/decide/token.js';
+import { answerToken } from '../answer/explain-token.js';
+import type { EvidenceFacts } from '../answer/taa-facts.js';
 import type { TaaName, Verdict } from '../answer/token-verdict.js';
 import { trustOfGenesis, type BundleTrust } from '../certificate/bundle.js';
 import type { EvidenceFileRefusal } from '../coverage/file.js';
@@ -135,17 +137,18 @@ export class TaaPools {
     return this.all.every(({ pool, hasSigned }) => pool.hasRoomFor(file, maxHourlyBytes) || !hasSigned(file));
   }
 
-  judge(token: TimeStampToken): Verdict | null {
-    return this.combine(this.all.map(({ pool }) => pool.verdictFor(token)));
+  verdictFor(token: TimeStampToken): Verdict | null {
+    return this.combine(this.all.map(({ pool }) => pool.answerToken(token, []).facts));
   }
 
-  /** @param verdicts of each pool about one token */
-  combine(verdicts: readonly (Verdict | null)[]): Verdict | null {
-    const keys = keysAtStake(verdicts);
-    return combineAnswers(
-      this.all.map(({ taa, pool }, i) => ({
+  /** @param facts of each pool about one token */
+  combine(facts: readonly EvidenceFacts[]): Verdict | null {
+    const taas = this.all.map(({ taa, pool }, i) => ({ taa, pool, files: facts[i] as EvidenceFacts }));
+    const keys = keysAtStake(taas);
+    return answerToken(
+      taas.map(({ taa, pool, files }) => ({
         taa,
-        verdict: verdicts[i] ?? null,
+        files,
         thefts: keys.flatMap((key) => pool.theftOf(key) ?? []),
       })),
     );

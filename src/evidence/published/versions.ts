@@ -7,7 +7,7 @@
  */
 
 import type { TaiNs } from '#base/time/types.js';
-import { MAX_DOUBTS_AGE } from '../answer/findings.js';
+import { MAX_DOUBTS_AGE } from '../moment/doubts/findings.js';
 import type { VerifiedEvidence } from '../coverage/file.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import { mayReplaceEvidence } from '../doubts/replacement.js';

@@ -8,7 +8,7 @@
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { Bilingual } from '#base/language.js';
 import type { TaiNs } from '#base/time/types.js';
-import type { Answer, Shown } from '../answer/answer.js';
+import type { Answer, Shown } from '../moment/rules/answer.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { Contradiction } from '../doubts/histories.js';
 import type { AuditAnchor } from '../moment/anchors.js';

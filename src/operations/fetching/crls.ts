@@ -11,7 +11,7 @@ import {
   type FetchedKind,
   type KeptRevocations,
   type RevocationSource,
-} from '#verifier/fetching/revocation-source.js';
+} from '#evidence/validity/revocation-source.js';
 import { places, type EvidenceCache } from './cache.js';
 
 export type CrlOptions = Pick<PublicFileOptions, 'allowsPrivate' | 'privateSetting' | 'variables'>;

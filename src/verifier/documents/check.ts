@@ -10,7 +10,7 @@
  * 3. ./concluding and ./result.ts decide which stamps count, what they give, and in which periods.
  */
 
-import { isCovered } from '#evidence/answer/answer.js';
+import { isCovered } from '#evidence/moment/rules/answer.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import { countStamps, lendable, mayBorrow, type Candidate } from './concluding/counting.js';
@@ -32,8 +32,8 @@ import type { StampGroup } from './matching/search.js';
 import { baseName, cached } from './names.js';
 import { namedAfterOther, notCountedFor, outcomes } from './outcomes.js';
 import { wordResult } from './output/result-words.js';
-import { isAcceptable, type JudgedDocument } from './result.js';
-import { collectMissingLists, isGood, type DocumentResult } from './rows.js';
+import { concludeDocument, isAcceptable, type JudgedDocument } from './result.js';
+import { collectMissingLists, isGood, type DocumentResult, type Outcome } from './rows.js';
 import type { DocumentFile } from './source.js';
 import { hasClockJudged, isStamp, type FoundStamp, type StampFinding } from './stamp.js';
 import { withEvidenceUnfetched, type IsUnfetched } from './unfetched.js';
@@ -79,6 +79,10 @@ export async function* checkFolder(
       if (checked !== null) yield checked;
     }
 }
+
+/** The line of a file that has no stamp to judge, such as a CRL that cannot be read. */
+export const resultOfFile = (name: string, outcome: Outcome, sha256: string | null = null): DocumentResult =>
+  wordResult(concludeDocument(name, { sha256 }, [{ finding: outcome, clock: null }]));
 
 type ZipStamps = readonly (StampFinding & FoundStamp)[];
 

@@ -1,8 +1,10 @@
-/** Combines the evidence of several TAAs into one `Judge`, which gives the answer for each time-stamp token. */
+/** Gathers the facts of all trusted TAAs about each time-stamp token, and gives the answer that they add up to. */
 
-import { combineAnswers, hasWeight, keysAtStake, type TaaAnswer } from '#evidence/answer/several-taas.js';
-import type { Theft } from '#evidence/answer/theft.js';
-import { type TaaName, type Judge, type JudgeHints, type Verdict } from '#evidence/answer/token-verdict.js';
+import { decideToken, hasServed, isOnRecord, keysAtStake } from '#evidence/answer/decide/token.js';
+import { answerToken } from '#evidence/answer/explain-token.js';
+import type { TaaFacts } from '#evidence/answer/taa-facts.js';
+import type { Theft } from '#evidence/moment/doubts/theft.js';
+import type { TaaName, Judge, JudgeHints } from '#evidence/answer/token-verdict.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 
 export interface TokenEvidence {
@@ -12,33 +14,33 @@ export interface TokenEvidence {
 }
 
 /** All the evidence of one TAA, from whatever source. */
-export interface TaaEvidence extends TokenEvidence {
+export interface TaaEvidence extends JudgeHints, Pick<TokenEvidence, 'partsFor'> {
   readonly taa: TaaName;
-  /** `TaaAnswer.isFromLog` */
-  readonly isFromLog?: boolean;
+  readonly gather: (token: TimeStampToken, bytes: Uint8Array) => Promise<TaaFacts>;
   /** @param key SHA-256 of the key of a unit */
   readonly theftOf: (key: Uint8Array) => Promise<Theft | null>;
 }
 
 /** Asks each TAA about each token. Every verdict names its TAA. */
 export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
-  const askEach = async (token: TimeStampToken, bytes: Uint8Array) => {
-    const verdicts: (Verdict | null)[] = [];
-    for (const { judge } of taas) verdicts.push(await judge(token, bytes));
-    const keys = keysAtStake(verdicts);
-    const answers: (TaaAnswer & TaaEvidence)[] = [];
-    for (const [i, one] of taas.entries()) {
-      const thefts: Theft[] = [];
-      for (const key of keys) {
-        const theft = await one.theftOf(key);
+  const gatherAll = async (token: TimeStampToken, bytes: Uint8Array) => {
+    const all = [];
+    for (const evidence of taas)
+      all.push({
+        ...(await evidence.gather(token, bytes)),
+        taa: evidence.taa,
+        evidence,
+        thefts: [] as Theft[],
+      });
+    for (const key of keysAtStake(all))
+      for (const { evidence, thefts } of all) {
+        const theft = await evidence.theftOf(key);
         if (theft !== null) thefts.push(theft);
       }
-      answers.push({ ...one, verdict: verdicts[i] ?? null, thefts });
-    }
-    return answers;
+    return all;
   };
-  const judge: Judge = async (token, bytes) => combineAnswers(await askEach(token, bytes));
-  const logs = taas.map((one) => one.judge).filter(({ knowsSigner }) => knowsSigner !== undefined);
+  const judge: Judge = async (token, bytes) => answerToken(await gatherAll(token, bytes));
+  const logs = taas.filter(({ knowsSigner }) => knowsSigner !== undefined);
   const hints: JudgeHints = {
     knowsSigner: async (token) =>
       (await Promise.all(logs.map(async (log) => log.knowsSigner?.(token)))).includes(true),
@@ -47,13 +49,15 @@ export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
     },
   };
   const partsFor: TokenEvidence['partsFor'] = async (token, bytes) => {
-    const answers = await askEach(token, bytes);
-    const deciding = combineAnswers(answers)?.taa;
+    const all = await gatherAll(token, bytes);
+    const deciding = decideToken(all)?.verdict.taa;
     const parts: Uint8Array[] = [];
-    // A verifier that lacks one of the geneses warns about its parts, so a TAA that has no say is left out.
-    for (const answer of answers) {
-      if (answer.taa === deciding || hasWeight(answer)) parts.push(...(await answer.partsFor(token, bytes)));
-      parts.push(...answer.thefts.flatMap(({ files }) => files));
+    for (const facts of all) {
+      const own = decideToken([facts])?.verdict;
+      // A verifier that lacks one of the geneses warns about its parts, so a TAA that has no say is left out.
+      if (facts.taa === deciding || hasServed(own) || isOnRecord(own))
+        parts.push(...(await facts.evidence.partsFor(token, bytes)));
+      parts.push(...facts.thefts.flatMap(({ files }) => files));
     }
     return parts;
   };

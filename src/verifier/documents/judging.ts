@@ -6,8 +6,10 @@
 
 import { contentKey } from '#base/caches/remember.js';
 import type { TaiNs } from '#base/time/types.js';
+import { isYes } from '#evidence/moment/rules/answer.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
+import { checkOwnSignature } from '#evidence/token/signed-by.js';
 import type { Candidate } from './concluding/counting.js';
 import type { FoundStamps } from './document-stamps.js';
 import { hasNoStamp, type FileWithStamps } from './folder-stamps.js';
@@ -15,10 +17,13 @@ import { MAX_SIGNATURES } from './limits.js';
 import type { Link } from './matching/detached.js';
 import { cached, groupBy } from './names.js';
 import { outcomes } from './outcomes.js';
-import { concludeDocument, type JudgedDocument } from './result.js';
-import { judgeClock, type ClockVerdict } from './stamp-row.js';
+import { concludeDocument, type Clocked, type JudgedDocument } from './result.js';
 import { hasClockJudged, isStamp, isWithoutDocument, type Found, type StampFinding } from './stamp.js';
-import type { CertificateJudge, Clocked } from './validity/certificate-judge.js';
+import type { CertificateGatherer } from './validity/certificate-gatherer.js';
+import { covers, type Stamp } from './validity/covering.js';
+import { decideStamp } from './validity/decide-stamp.js';
+import { explainStamp, type ClockVerdict } from './validity/explain-stamp.js';
+import type { AskedToken, Cover } from './validity/stamp-facts.js';
 import { warningsOfSignature } from './warnings.js';
 
 export interface JudgeOptions {
@@ -30,8 +35,8 @@ export interface JudgeOptions {
   readonly confirmed?: boolean;
   /** The present time. Without it, the `next` of a result is `wait` even if its `askAgainAt` has passed. */
   readonly now?: TaiNs;
-  /** Adds what certificates and their revocation say to the answers of the judge. */
-  readonly certificates?: CertificateJudge;
+  /** Supplies the facts about certificates and their revocation. */
+  readonly certificates?: CertificateGatherer;
 }
 
 /** Its methods throw only what the judge throws. */
@@ -39,7 +44,7 @@ export class StampJudge {
   readonly #judge: Judge;
   readonly #options: JudgeOptions;
   /** By the hash of the token's bytes, so that the answers keep no token in memory. */
-  readonly #clocks = new Map<string, Promise<ClockVerdict>>();
+  readonly #tokens = new Map<string, Promise<AskedToken>>();
 
   constructor(judge: Judge, options: JudgeOptions = {}) {
     this.#judge = judge;
@@ -95,23 +100,52 @@ export class StampJudge {
     findings: readonly StampFinding[],
     carriers: readonly Found[],
   ): Promise<readonly Clocked[]> {
-    const byTaas: Clocked[] = [];
-    for (const finding of findings) byTaas.push(await this.#askTaas(finding));
-    return (await this.#options.certificates?.judge(byTaas, carriers, name)) ?? byTaas;
+    const asked = new Map<Stamp, AskedToken>();
+    const all: StampFinding[] = [];
+    for (const finding of findings) all.push(await this.#noteToken(finding, asked));
+    const certificates = await this.#options.certificates?.gather(asked, [...all, ...carriers], name);
+    const demandsConfirmed = this.#options.confirmed === true;
+    const clocks = new Map<StampFinding, ClockVerdict>();
+    // Only stamps that are decided already can cover another, so no two stamps vouch for each other.
+    const newestFirst = [...asked].reverse().sort(([a], [b]) => Number(b.time - a.time));
+    for (const [stamp, token] of newestFirst) {
+      const ofStamp = certificates?.get(stamp);
+      const later = ofStamp === undefined ? [] : newestFirst.filter(([other]) => covers(other, stamp));
+      const covering = later.flatMap(([other]) => asCover(other, clocks.get(other))).reverse();
+      clocks.set(
+        stamp,
+        explainStamp(decideStamp({ token, certificates: ofStamp, covers: covering, demandsConfirmed })),
+      );
+    }
+    return all.map((finding) => ({ finding, clock: clocks.get(finding) ?? null }));
   }
 
-  /** A stamp that the judge cannot answer yet fails its document, because its answer may turn out to be No. */
-  async #askTaas(finding: StampFinding): Promise<Clocked> {
-    if (!isStamp(finding) || !hasClockJudged(finding)) return { finding, clock: null };
-    const ask = (): Promise<ClockVerdict> =>
-      judgeClock(finding, this.#judge, this.#options.confirmed === true);
+  /** A stamp that the TAAs cannot answer yet fails its document, because its answer may turn out to be No. */
+  async #noteToken(finding: StampFinding, asked: Map<Stamp, AskedToken>): Promise<StampFinding> {
+    if (!isStamp(finding) || !hasClockJudged(finding)) return finding;
     try {
-      return { finding, clock: await cached(this.#clocks, contentKey(finding.bytes), ask) };
+      asked.set(finding, await cached(this.#tokens, contentKey(finding.bytes), () => this.#askTaas(finding)));
+      return finding;
     } catch (error) {
       if (!(error instanceof JudgeNotReady)) throw error;
       const { reasons } = error;
-      if (isWithoutDocument(finding)) return { finding: { ...finding, remarks: reasons }, clock: null };
-      return { finding: { ...finding, fault: { answer: 'cannotTell', reasons } }, clock: null };
+      if (isWithoutDocument(finding)) return { ...finding, remarks: reasons };
+      return { ...finding, fault: { answer: 'cannotTell', reasons } };
     }
   }
+
+  async #askTaas({ token, bytes }: Stamp): Promise<AskedToken> {
+    const ofTaas = await this.#judge(token, bytes);
+    if (ofTaas !== null && ofTaas.isSignerUnknown !== true) return { isSignerKnown: true, ofTaas };
+    const signature = checkOwnSignature(token);
+    const isSound = signature === 'sound' || signature === 'noCertificate';
+    // Only the log of a subscriber knows a signer, and still gives no verdict.
+    const isOwnUnit = isSound && (await this.#judge.knowsSigner?.(token)) === true;
+    return { isSignerKnown: false, ofTaas, signature, isOwnUnit };
+  }
+}
+
+function asCover({ token }: Stamp, clock: ClockVerdict | undefined): readonly Cover[] {
+  if (clock === undefined || !(isYes(clock.answer) || clock.answer === 'valid')) return [];
+  return [{ at: token.seconds, validUntil: clock.validUntil ?? null }];
 }

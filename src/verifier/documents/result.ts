@@ -4,7 +4,7 @@
  */
 
 import type { TaiNs } from '#base/time/types.js';
-import { isCovered } from '#evidence/answer/answer.js';
+import { isCovered } from '#evidence/moment/rules/answer.js';
 import {
   chooseNextStep,
   mostUrgentFirst,
@@ -35,7 +35,13 @@ import {
   warningsOfKey,
   type Warning,
 } from './warnings.js';
-import type { Clocked } from './validity/certificate-judge.js';
+import type { ClockVerdict } from './validity/explain-stamp.js';
+
+/** A finding with the verdict on its token; null if the time does not matter, because it is no stamp or does not match. */
+export interface Clocked {
+  readonly finding: StampFinding;
+  readonly clock: ClockVerdict | null;
+}
 
 /** A `DocumentResult` before it has its sentences. */
 export interface JudgedDocument

@@ -2,7 +2,7 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import type { Overdue } from '#evidence/age/overdue.js';
-import { isCovered, shownAnswer, type Answer, type Shown } from '#evidence/answer/answer.js';
+import { isCovered, shownAnswer, type Answer, type Shown } from '#evidence/moment/rules/answer.js';
 import type { NextStep } from '#evidence/answer/next-step.js';
 import type { Bilingual } from '#evidence/messages/text.js';
 import type { OtherTaa, TaaName } from '#evidence/answer/token-verdict.js';

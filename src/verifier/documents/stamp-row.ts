@@ -4,23 +4,14 @@
  */
 
 import { taiFromDate } from '#base/time/leap-table.js';
-import type { TaiNs } from '#base/time/types.js';
-import { isCovered } from '#evidence/answer/answer.js';
-import {
-  forgedToken,
-  isUnrelated,
-  unitNotHeld,
-  withReasons,
-  type Judge,
-  type Verdict,
-} from '#evidence/answer/token-verdict.js';
+import { isCovered } from '#evidence/moment/rules/answer.js';
+import { isUnrelated } from '#evidence/answer/outcome.js';
 import { unitName } from '#evidence/answer/tsa-name.js';
-import { onlyAdvice, type Reason } from '#evidence/reasons/reason.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import { repeatedFields } from '#evidence/reasons/repeated-fields.js';
-import { carriedCertificates, isNamed, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { carriedCertificates, isNamed } from '#evidence/time-stamp-token.js';
 import { checkOwnSignature } from '#evidence/token/signed-by.js';
-import { demandConfirmed, lacksConfirmation } from './confirmed.js';
-import { algorithmNotJudged, outcomes } from './outcomes.js';
+import { outcomes } from './outcomes.js';
 import {
   isGood,
   type CheckRow,
@@ -29,8 +20,8 @@ import {
   type Outcome,
   type RowAnswer,
 } from './rows.js';
-import { findFault, isStamp, isWithoutDocument, type FoundStamp, type StampFinding } from './stamp.js';
-import type { Warning } from './warnings.js';
+import { findFault, isStamp, isWithoutDocument, type StampFinding } from './stamp.js';
+import type { ClockVerdict } from './validity/explain-stamp.js';
 
 /** A `CheckRow` before it has its sentences. */
 export type JudgedRow = Omit<Required<CheckRow>, keyof Explained> & Outcome;
@@ -46,56 +37,19 @@ export interface JudgedFinding {
   readonly isUnjudged: boolean;
 }
 
-export type ClockVerdict = Partial<Omit<Verdict, 'answer'>> & {
-  /** The answer rests on the reader's roots alone. */
-  readonly isOfUnknownTsa?: true;
-  readonly validUntil?: TaiNs;
-  readonly isRevocationJudged?: true;
-  /** Since when the CA holds the key to be compromised, if the token keeps its answer nevertheless. */
-  readonly compromisedAt?: TaiNs;
-  /** A revocation after this would not be known. */
-  readonly revocationKnownAt?: TaiNs;
-  /** Why a revocation may be hidden, although the token keeps its answer. */
-  readonly revocationWarnings?: readonly Warning[];
-  readonly answer: NonNullable<CheckRow['clock']>;
-  readonly reasons: readonly Reason[];
-};
-
-/** The answer of the TAAs about a token, or what its signature shows if they know nothing. */
-export async function judgeClock(
-  finding: FoundStamp,
-  judge: Judge,
-  demandsConfirmed: boolean,
-): Promise<ClockVerdict> {
-  const judged = await judge(finding.token, finding.bytes);
-  if (judged === null) return withoutEvidence(finding.token, judge);
-  if (judged.isSignerUnknown === true)
-    return withReasons(await withoutEvidence(finding.token, judge), onlyAdvice(judged.reasons));
-  return demandsConfirmed ? demandConfirmed(judged) : judged;
-}
-
 function isUnjudged(finding: StampFinding, clock: ClockVerdict | null): boolean {
   if (clock?.answer === 'noEvidence' || clock?.isOfUnknownTsa === true) return true;
   if (clock !== null && speaksAgainst(clock)) return false;
   if (findFault(finding)?.isUnjudged === true) return true;
   // Otherwise a sender could fail a good document by adding any TSA's bracket for its second stamp.
-  if (clock !== null && (lacksConfirmation(clock) || isUnrelated(clock))) return findFault(finding) === null;
+  if (clock !== null && (clock.lacksConfirmation === true || isUnrelated(clock)))
+    return findFault(finding) === null;
   return (
     isStamp(finding) && clock?.answer === 'notShown' && typeof checkOwnSignature(finding.token) === 'object'
   );
 }
 
 const speaksAgainst = ({ answer }: ClockVerdict): boolean => ['altered', 'no', 'inDoubt'].includes(answer);
-
-async function withoutEvidence(token: TimeStampToken, { knowsSigner }: Judge): Promise<ClockVerdict> {
-  const signature = checkOwnSignature(token);
-  if (signature === 'wrong') return forgedToken;
-  if (typeof signature === 'object')
-    return { ...algorithmNotJudged(signature.notJudged), answer: 'notShown' };
-  // Only the judge of a subscriber knows a signer and still gives no verdict.
-  const isOwnUnit = (await knowsSigner?.(token)) === true;
-  return { answer: 'noEvidence', reasons: isOwnUnit ? unitNotHeld : outcomes.noEvidence.reasons };
-}
 
 const remarkOnAdditions = ({ later }: StampFinding): readonly Reason[] =>
   later?.verdict === 'unchanged' && later.additions.length > 0

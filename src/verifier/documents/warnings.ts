@@ -10,7 +10,7 @@ import type { UnsearchedPart } from '#evidence/reasons/table.js';
 import { addTo } from './names.js';
 import type { DocumentWarning } from './rows.js';
 import { findFault, isStamp, type BareSignature, type StampFinding } from './stamp.js';
-import type { ClockVerdict } from './stamp-row.js';
+import type { ClockVerdict } from './validity/explain-stamp.js';
 
 export interface Warning extends Pick<DocumentWarning, 'code' | 'next'> {
   readonly reasons: readonly Reason[];

@@ -1,7 +1,7 @@
 /** Gives the answer of `Verifier` for one audit certificate, by the same examination as `taactl cert verify`. */
 
 import type { Overdue } from '#evidence/age/overdue.js';
-import { answerOfRefusal, type Answer } from '#evidence/answer/answer.js';
+import { answerOfRefusal, type Answer } from '#evidence/moment/rules/answer.js';
 import { summariseCertificate } from '#evidence/answer/certificate.js';
 import { describeCertificate, describeRefusal } from '#evidence/messages/answers.js';
 import { chooseNextStep, type NextStep } from '#evidence/answer/next-step.js';

@@ -1,8 +1,8 @@
 /** Converts the options of a `Verifier` about the X.509 certificates of TSAs into the form that ../examination takes. */
 
 import { explainRefusal } from '#evidence/messages/render.js';
-import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
-import { maxBytesOf, type KeptRevocations } from '../fetching/revocation-source.js';
+import type { CertificateOptions } from '../documents/validity/certificate-gatherer.js';
+import { maxBytesOf, type KeptRevocations } from '#evidence/validity/revocation-source.js';
 import { readRootsFiles } from '../examination/roots-files.js';
 import { readBody } from '../fetching/response.js';
 import { unlessStalled } from '../fetching/stall.js';

@@ -5,7 +5,7 @@ import { sha256 } from '#base/crypto.js';
 import { min } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Overdue } from '#evidence/age/overdue.js';
-import type { Answer } from '#evidence/answer/answer.js';
+import type { Answer } from '#evidence/moment/rules/answer.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { gravestFirst } from '#evidence/answer/rankings.js';
 import { bidiIsolate, bilingual, type Bilingual } from '#evidence/messages/text.js';
@@ -27,7 +27,7 @@ import { utcOrNull } from './json.js';
 import type { FailedRead, FolderVisit, ReadWarning } from './published/visit.js';
 import { layOut, resultWithoutStamp, type SentFolder } from './sent-folder.js';
 import { refusalFields, type RefusalFields } from '../documents/output/refusal.js';
-import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
+import type { CertificateOptions } from '../documents/validity/certificate-gatherer.js';
 
 /** A document, with the files that came with it. */
 export interface SentDocument {

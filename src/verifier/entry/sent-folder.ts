@@ -12,7 +12,7 @@ import { openFolder, type Folder } from '../documents/folder.js';
 import { exceedsHexLimit } from '../documents/limits.js';
 import { isSkippedName, PROOF_EXTENSION, withoutExtension } from '../documents/names.js';
 import { outcomes } from '../documents/outcomes.js';
-import { resultOfFile } from '../documents/output/file-result.js';
+import { resultOfFile } from '../documents/check.js';
 import type { DocumentResult } from '../documents/rows.js';
 import { bytesSource, type DocumentFile } from '../documents/source.js';
 import type { SentDocument } from './document.js';

@@ -12,7 +12,7 @@ import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { explainRefusal } from '#evidence/messages/render.js';
 import { joinData, NO_DATA, type ValidationData } from '#evidence/validity/validation-data.js';
 import { trustedTaa, type TrustedTaa } from '../documents/record.js';
-import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
+import type { CertificateOptions } from '../documents/validity/certificate-gatherer.js';
 import { examineIfValidationData } from '../examination/validation-files.js';
 import { unarmoured } from '../examination/kinds.js';
 import {

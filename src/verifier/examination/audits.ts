@@ -5,7 +5,7 @@
 
 import { equalBytes } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { answerOfRefusal } from '#evidence/answer/answer.js';
+import { answerOfRefusal } from '#evidence/moment/rules/answer.js';
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
 import type { Refusal } from '#evidence/reasons/reason.js';
 import type { Verdict } from '#evidence/answer/token-verdict.js';

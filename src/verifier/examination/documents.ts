@@ -10,10 +10,9 @@ import type { Judge, JudgeHints } from '#evidence/answer/token-verdict.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
-import { checkFolder, type CheckedDocument, type CheckOptions } from '../documents/check.js';
+import { checkFolder, resultOfFile, type CheckedDocument, type CheckOptions } from '../documents/check.js';
 import { combineTaas, type TaaEvidence, type TokenEvidence } from '../documents/combine-taas.js';
 import { isAsked, type Folder } from '../documents/folder.js';
-import { resultOfFile } from '../documents/output/file-result.js';
 import {
   recordCheck,
   type CheckRecord,
@@ -25,7 +24,7 @@ import { tokensIn } from '../documents/tokens.js';
 import type { IsUnfetched } from '../documents/unfetched.js';
 import type { FileEvidence, FilesOfTaa } from './file-evidence.js';
 import { sortFiles, type SortOptions } from './roles.js';
-import { CertificateJudge, type CertificateOptions } from '../documents/validity/certificate-judge.js';
+import { CertificateGatherer, type CertificateOptions } from '../documents/validity/certificate-gatherer.js';
 
 export interface DocumentsRequest
   extends Omit<CheckOptions, 'certificates'>, SortOptions, CertificateOptions {
@@ -62,7 +61,7 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
   evidence.expect(() => (request.findTokens ?? tokensIn)(folder));
   const taas = evidence.pools.all.map((taa) => withLog(taa, evidence.of(taa)));
   const ofTaas = combineTaas(taas);
-  const certificates = new CertificateJudge({
+  const certificates = new CertificateGatherer({
     roots: request.roots,
     revocationSource: request.revocationSource,
     validationData: request.validationData,

@@ -3,7 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import { contentKey, remembering } from '#base/caches/remember.js';
 import { orNull } from '#base/cbor-reader.js';
-import type { Verdict } from '#evidence/answer/token-verdict.js';
+import type { TaaFacts } from '#evidence/answer/taa-facts.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import type { FromLog } from '#evidence/moment/index.js';
 import { decodeProofFile, MAX_PROOF_BYTES } from '#evidence/proof/file.js';
@@ -48,7 +48,7 @@ export type PublishedFinder = (
 type AboutToken<T> = (token: TimeStampToken, bytes: Uint8Array, fromLog?: FromLog) => Promise<T>;
 
 export interface FilesOfTaa extends TaaEvidence {
-  readonly judge: AboutToken<Verdict | null>;
+  readonly gather: AboutToken<TaaFacts>;
   readonly partsFor: AboutToken<readonly Uint8Array[]>;
 }
 
@@ -158,7 +158,7 @@ export class FileEvidence {
     );
     return {
       taa: taa.taa,
-      judge: async (token, bytes, fromLog) => (await answerFor(token, bytes, fromLog)).verdict,
+      gather: async (token, bytes, fromLog) => ({ files: (await answerFor(token, bytes, fromLog)).facts }),
       theftOf: (key) => Promise.resolve(pool.theftOf(key)),
       partsFor: async (token, bytes, fromLog) => (await answerFor(token, bytes, fromLog)).parts(),
     };
@@ -173,19 +173,19 @@ export class FileEvidence {
     for (const [proof, refusal] of first.replacedProofs)
       for (const { name } of this.#proofs.filesOf(proof))
         this.replaced.set(name, { reason: { code: 'FILE_NOT_PROVEN', refusal }, isPartlyUsed: true });
-    if (first.usefulLists.length === 0) return { verdict: first.verdict, parts: first.parts };
+    if (first.usefulLists.length === 0) return { facts: first.facts, parts: first.parts };
 
     const own = { token, names: first.usefulLists };
     const next = (await ahead?.needsBeside(own, (other) => this.#usefulListsOf(taa, other))) ?? [];
     const seen = this.#seenLists.size;
     await this.#seekLists([own, ...next]);
     const hasMore = this.#findPublished !== undefined || this.#seenLists.size > seen;
-    const [{ verdict, parts }] = await Promise.all([
+    const [{ facts, parts }] = await Promise.all([
       hasMore ? this.#answerWith(taa, own, further, fromLog) : first,
       // That finder keeps the lists itself, until their tokens are judged.
       ...next.map(async (need) => this.#findPublished?.(taa, need.token, need.names)),
     ]);
-    return { verdict, parts };
+    return { facts, parts };
   }
 
   async #answerWith(
@@ -291,7 +291,7 @@ function questionKey(token: Uint8Array, revision: string, fromLog?: FromLog): st
 }
 
 /** An answer refers to all the proofs that it was chosen from, unless its parts are taken out. */
-function withoutSources({ verdict, parts }: PoolAnswer): PoolAnswer {
+function withoutSources({ facts, parts }: PoolAnswer): PoolAnswer {
   const files = parts();
-  return { verdict, parts: () => files };
+  return { facts, parts: () => files };
 }

@@ -23,7 +23,7 @@ import { outcomeOfError } from '../documents/outcomes.js';
 import type { Outcome } from '../documents/rows.js';
 import { readSignedData } from '../documents/signatures/signed-data.js';
 import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
-import type { LooseData } from '../documents/validity/certificate-judge.js';
+import type { LooseData } from '../documents/validity/certificate-gatherer.js';
 
 const HEAD_BYTES = 128;
 const PEM_BLOCKS = /-----BEGIN (CERTIFICATE|X509 CRL)-----[\w+/=\s]+-----END \1-----/g;

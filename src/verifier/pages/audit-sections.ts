@@ -1,7 +1,7 @@
 /** Builds the section of the verification page that shows one verified audit certificate. */
 
 import { taiNs } from '#base/time/types.js';
-import { leapTableOf } from '#evidence/answer/leap-seconds.js';
+import { leapTableOf } from '#evidence/moment/question/leap-seconds.js';
 import {
   bidiIsolate,
   bilingual,

@@ -13,7 +13,7 @@ import {
   type Bilingual,
   type Section,
 } from '#evidence/messages/text.js';
-import { MAX_DOUBTS_AGE } from '#evidence/answer/findings.js';
+import { MAX_DOUBTS_AGE } from '#evidence/moment/doubts/findings.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { closingLines } from '#evidence/messages/details/closing.js';

@@ -28,7 +28,7 @@ import type { PageFile } from './given-files.js';
 import { genesesIn, type BuiltIn } from './outcome.js';
 import { foreignGeneses, type TrustedGenesis } from './trust.js';
 import { findUncountedCrls, type UncountedCrl } from './uncounted-crls.js';
-import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
+import type { CertificateOptions } from '../documents/validity/certificate-gatherer.js';
 
 export interface OpenedPage {
   readonly trusted: readonly VerifiedGenesis[];
@@ -115,10 +115,10 @@ export async function checkOnPage({
   const tokens = new Set<TimeStampToken>();
   const withLog = (_taa: unknown, ofFiles: TaaEvidence): TaaEvidence => ({
     ...ofFiles,
-    judge: async (token, bytes) => {
+    gather: async (token, bytes) => {
       await beforeVerdict?.();
       if (fetched !== undefined) tokens.add(token);
-      return ofFiles.judge(token, bytes);
+      return ofFiles.gather(token, bytes);
     },
   });
   const examination = await examineDocuments({

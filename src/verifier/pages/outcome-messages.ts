@@ -207,7 +207,7 @@ function withStep(answer: PageAnswer, step: NextStep, facts: Partial<StepAdvice>
 }
 
 const isSignerUnknown = (verdict: Verdict | null): boolean =>
-  verdict === null || (verdict.isSignerUnknown === true && chooseNextStep(verdict) === 'askForProof');
+  verdict === null || (verdict.isSignerUnknown === true && verdict.mayBecomeKnown !== true);
 
 const withStepFor = (
   answer: Presentation,

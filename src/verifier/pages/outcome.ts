@@ -7,7 +7,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
+import { parseTypedMoment } from '#evidence/moment/question/leap-seconds.js';
 import type { OutsideEvidence } from '#evidence/messages/details/anchor.js';
 import type { Refusal } from '#evidence/reasons/reason.js';
 import type { Verdict } from '#evidence/answer/token-verdict.js';
@@ -22,7 +22,7 @@ import { readToken } from '#evidence/time-stamp-token.js';
 import { readInstant } from '#platform/files/written-instant.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
 import type { CheckOptions } from '../documents/check.js';
-import { demandConfirmed, lacksConfirmation } from '../documents/confirmed.js';
+import { answerIfConfirmed } from '../documents/validity/explain-stamp.js';
 import { isGenesisName, isSkippedName } from '../documents/names.js';
 import type { PrintedEvidence, PrintedFault } from '../documents/printed-certificate.js';
 import type { Envelope } from '../documents/output/printed-messages.js';
@@ -42,7 +42,7 @@ import {
   type TrustedGeneses,
   type TrustedGenesis,
 } from './trust.js';
-import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
+import type { CertificateOptions } from '../documents/validity/certificate-gatherer.js';
 
 export type FileKind =
   | RecognisedKind
@@ -216,12 +216,12 @@ export function answerRequest(request: VerifyRequest, now: TaiNs = taiFromDate(D
 /** While the box is ticked, no green answer may stand for anything but a confirmed token. */
 function withConfirmation(outcome: VerifyOutcome): VerifyOutcome {
   if (outcome.is === 'token')
-    return { ...outcome, verdict: outcome.verdict && demandConfirmed(outcome.verdict) };
+    return { ...outcome, verdict: outcome.verdict && answerIfConfirmed(outcome.verdict) };
   if (['lacking', 'refused', 'unopened', 'documents'].includes(outcome.is)) return outcome;
   if (outcome.is !== 'moment' || outcome.genTime === null) return lacking('tokenForConfirmed');
   const { trusted, setAside, genTime } = outcome;
-  const verdict = demandConfirmed(outcome.verdict);
-  return lacksConfirmation(verdict) ? { is: 'token', trusted, setAside, genTime, verdict } : outcome;
+  const verdict = answerIfConfirmed(outcome.verdict);
+  return verdict.lacksConfirmation === true ? { is: 'token', trusted, setAside, genTime, verdict } : outcome;
 }
 
 function answerSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {

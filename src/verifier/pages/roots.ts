@@ -10,7 +10,7 @@ import type { ForeignCertificate } from '#evidence/validity/certificate.js';
 import { crlsBeside } from '#evidence/validity/containers.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { withOpenFile, type DocumentFile } from '../documents/source.js';
-import type { CertificateOptions } from '../documents/validity/certificate-judge.js';
+import type { CertificateOptions } from '../documents/validity/certificate-gatherer.js';
 import { readRootsFiles } from '../examination/roots-files.js';
 import { MAX_FILE_BYTES } from './given-files.js';
 

@@ -119,11 +119,14 @@ for (const rule of ['src/evidence/moment/rule.ts', 'src/verifier/documents/rule.
 plant('src/evidence/messages/words.ts', "export { asClauses } from './render.js';", null);
 
 for (const [file, path] of [
-  ['matching/judged.ts', '../judging.js'],
-  ['matching/concluded.ts', '../result.js'],
-  ['concluding/judged.ts', '../validity/certificate-judge.js'],
+  ['verifier/documents/matching/judged.ts', '../judging.js'],
+  ['verifier/documents/matching/concluded.ts', '../result.js'],
+  ['verifier/documents/concluding/judged.ts', '../validity/certificate-gatherer.js'],
+  ['evidence/moment/answered.ts', '../answer/outcome.js'],
+  ['evidence/answer/decide/worded.ts', '../../reasons/reason.js'],
+  ['evidence/answer/decide/fetching.ts', '../../proof/pool.js'],
 ] as const)
-  plant(`src/verifier/documents/${file}`, `export { step } from '${path}';`, 'taa(steps-of-check)');
+  plant(`src/${file}`, `export { step } from '${path}';`, 'taa(steps-of-check)');
 
 const impurities: readonly (readonly [code: string, rule: string])[] = [
   ['export const at = Date.now();', 'eslint(no-restricted-properties)'],

@@ -5,7 +5,7 @@ import { coverageLogOf } from '#operations/auditor/coverage/records.js';
 import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
 import { deriveCoverage } from '#reporting/reports/coverage/derive.js';
 import { dueAt } from '#evidence/coverage/statement.js';
-import { isCovered } from '#evidence/answer/answer.js';
+import { isCovered } from '#evidence/moment/rules/answer.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';

@@ -5,7 +5,7 @@ import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.
 import { directorySource, evidenceOfMoment, sharedJudging } from '#operations/auditor/evidence/source.js';
 import { orNull } from '#base/cbor-reader.js';
 import { taiNs } from '#base/time/types.js';
-import { clockAnswer, issuingAnswer, signerAnswer } from '#evidence/answer/answer.js';
+import { clockAnswer, issuingAnswer, signerAnswer } from '#evidence/moment/rules/answer.js';
 import { describeMoment } from '#evidence/messages/answers.js';
 import { decodeBracket, encodeBracket, type LogExcerpt } from '#evidence/moment/bracket.js';
 import { readMomentQuery, type JudgedMoment, type MomentRefusal } from '#evidence/moment/index.js';

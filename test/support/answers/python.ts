@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isCovered } from '#evidence/answer/answer.js';
+import { isCovered } from '#evidence/moment/rules/answer.js';
 import { SecondVerifier } from '../evidence/second-verifier.js';
 import type { Sample } from './check.js';
 import type { Summary } from './summary.js';

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { JudgedMoment, MomentRefusal } from '#evidence/moment/index.js';
 import type { Colour } from '#reporting/compliance/core/finding.js';
 import type { Finding } from '#reporting/reports/rendering/result/finding.js';
-import type { Answer } from '#evidence/answer/answer.js';
+import type { Answer } from '#evidence/moment/rules/answer.js';
 import type { Line } from '../verifier/folders/readers.js';
 import type { Scene } from '../verifier/folders/scene.js';
 import type { MonthFacts } from './months.js';

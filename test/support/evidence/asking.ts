@@ -2,7 +2,9 @@
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import { JUST_FETCHED, readPresent, type Present } from '#evidence/age/present.js';
-import { summariseMoment, type Verdict } from '#evidence/answer/token-verdict.js';
+import { answerToken } from '#evidence/answer/explain-token.js';
+import { summariseMoment } from '#evidence/answer/outcome.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
 import type { BundleTrust, VerifiedBundle } from '#evidence/certificate/bundle.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { asClauses } from '#evidence/messages/render.js';
@@ -65,7 +67,8 @@ export const withWords = (verdict: Verdict) => ({
 
 export type Worded = ReturnType<typeof withWords>;
 
-export const summaryOf = (judged: JudgedMoment | MomentRefusal): Worded => withWords(summariseMoment(judged));
+export const summaryOf = (judged: JudgedMoment | MomentRefusal): Worded =>
+  withWords(answerToken([{ files: { outcomes: [summariseMoment(judged)] } }]) as Verdict);
 
 export function askPool(
   pool: PooledEvidence,

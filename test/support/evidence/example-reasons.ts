@@ -48,6 +48,7 @@ const values = {
   file: 'b.pdf',
   fingerprint: 'ab12',
   stampFile: 'a.tsr',
+  ending: '.pdf',
   lineEnd: 'LF',
   container: 'email',
   part: 'archive',

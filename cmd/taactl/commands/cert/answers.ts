@@ -6,7 +6,7 @@ import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import { JUST_FETCHED } from '#evidence/age/present.js';
-import { answerOfRefusal, isCovered, type Judged } from '#evidence/answer/answer.js';
+import { answerOfRefusal, isCovered, type Judged } from '#evidence/moment/rules/answer.js';
 import { summariseCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
 import {
   describeCertificate,
@@ -21,7 +21,9 @@ import {
 } from '#evidence/messages/details/anchor.js';
 import { codeOfRefusal, listReasonCodes, type Refusal } from '#evidence/reasons/reason.js';
 import { chooseNextStep, type StepFacts } from '#evidence/answer/next-step.js';
-import { summariseMoment, type Verdict } from '#evidence/answer/token-verdict.js';
+import { answerToken } from '#evidence/answer/explain-token.js';
+import { summariseMoment } from '#evidence/answer/outcome.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
 import { trustOfGenesis, type VerifiedBundle } from '#evidence/certificate/bundle.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
@@ -92,8 +94,14 @@ export function answerFetchedMoment(
   const context = { trust: trustOfGenesis(run.genesis), verifier: nodeVerifier, inLog, present } as const;
   const query = readMomentQuery(asked);
   const judged = 'ok' in query ? query : judgeFetchedMoment(files, { ...query, fromLog }, context);
-  if (judged.ok) printMoment(run, judged, summariseMoment(judged), details);
-  else printRefusal(run, judged, details);
+  if (!judged.ok) printRefusal(run, judged, details);
+  else
+    printMoment(
+      run,
+      judged,
+      answerToken([{ log: { outcomes: [summariseMoment(judged)] } }]) as Verdict,
+      details,
+    );
 }
 
 /** @param verdict the same answer, with the lists that published evidence names */

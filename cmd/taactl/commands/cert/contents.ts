@@ -8,7 +8,7 @@ import type { Language } from '#base/language.js';
 import { closingLines } from '#evidence/messages/details/closing.js';
 import { bilingual, wholeSecond } from '#evidence/messages/text.js';
 import { describeDoubt } from '#evidence/messages/details/findings.js';
-import { leapTableOf } from '#evidence/answer/leap-seconds.js';
+import { leapTableOf } from '#evidence/moment/question/leap-seconds.js';
 import { readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js';
 import { posixLabel } from '#base/calendar.js';
 import { readAnchorsFile, type ProvingAnchor } from '#evidence/moment/anchors.js';

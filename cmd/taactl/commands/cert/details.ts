@@ -1,6 +1,6 @@
 /** The details that `taactl cert verify` prints below an answer, in English and Japanese. Scripts read the English names. */
 
-import { leapTableOf } from '#evidence/answer/leap-seconds.js';
+import { leapTableOf } from '#evidence/moment/question/leap-seconds.js';
 import type { Refusal } from '#evidence/reasons/reason.js';
 import {
   bilingual,

@@ -3,7 +3,7 @@
 import type { Language } from '#base/language.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { joinClauses } from '#evidence/messages/text.js';
-import { unitNotHeld } from '#evidence/answer/token-verdict.js';
+import { unitNotHeld } from '#evidence/answer/explain-token.js';
 import { asClauses } from '#evidence/messages/render.js';
 import type { MomentQuery } from '#evidence/moment/index.js';
 import type { EvidenceSource, MomentEvidence } from '#operations/auditor/evidence/source.js';

@@ -7,8 +7,8 @@ import { safeText } from '#base/safe-text.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
-import type { Judged } from '#evidence/answer/answer.js';
-import type { Findings } from '#evidence/answer/findings.js';
+import type { Judged } from '#evidence/moment/rules/answer.js';
+import type { Findings } from '#evidence/moment/doubts/findings.js';
 import { methodLine } from '#evidence/messages/details/token-audit.js';
 import {
   bilingual,

@@ -7,7 +7,7 @@ import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
+import { parseTypedMoment } from '#evidence/moment/question/leap-seconds.js';
 import { describeRefusal } from '#evidence/messages/answers.js';
 import type { Refusal, Reason } from '#evidence/reasons/reason.js';
 import type { Asked } from '#evidence/moment/index.js';

@@ -13,7 +13,7 @@ import { readFileOf } from '#operations/operator/trust.js';
 import { joinData, type ValidationData } from '#evidence/validity/validation-data.js';
 import { looksLikeCborMap } from '#evidence/file-kinds.js';
 import { isSkippedName, kindByName } from '#verifier/documents/names.js';
-import type { CertificateOptions } from '#verifier/documents/validity/certificate-judge.js';
+import type { CertificateOptions } from '#verifier/documents/validity/certificate-gatherer.js';
 import { readRootsFiles, type Roots } from '#verifier/examination/roots-files.js';
 import { examineIfValidationData, isValidationName } from '#verifier/examination/validation-files.js';
 import { warnerOf, type Session } from '../../cli/settings.js';

@@ -4,12 +4,8 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { isCovered } from '#evidence/answer/answer.js';
 import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
-import { isTheftOf, type Theft } from '#evidence/answer/theft.js';
-import { isUnrelated, type Judge } from '#evidence/answer/token-verdict.js';
 import { MAX_EVIDENCE_BYTES } from '#evidence/coverage/file.js';
-import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { hourlyListIn } from '#evidence/proof/hourly-list.js';
 import { distinctGeneses, TaaPools, type TaaPool } from '#evidence/proof/taa-pools.js';
@@ -17,13 +13,14 @@ import { CliError, exitCodes, usageError } from '#operations/cluster-client/erro
 import { evidenceFilesIn, isFolder } from './copied-folder.js';
 import { diskFile } from './document-files.js';
 import { readFileOf } from '#operations/operator/trust.js';
-import type { TaaEvidence, TokenEvidence } from '#verifier/documents/combine-taas.js';
+import type { TokenEvidence } from '#verifier/documents/combine-taas.js';
 import {
   examineDocuments,
   type DocumentsExamination,
   type DocumentsRequest,
 } from '#verifier/examination/documents.js';
-import { FileEvidence, type FilesOfTaa } from '#verifier/examination/file-evidence.js';
+import { FileEvidence } from '#verifier/examination/file-evidence.js';
+import { withLog } from '#verifier/examination/log-evidence.js';
 import { unarmoured } from '#verifier/examination/kinds.js';
 import { trustedTaa, type Circumstances } from '#verifier/documents/record.js';
 import { requireSetting, resolveFlags, warnerOf, type Session } from '../../cli/settings.js';
@@ -31,7 +28,6 @@ import { NAME_THE_TAA } from '../../cli/named-taa.js';
 import { globalFlagsOf, isAddress, type GenesisFlags } from './geneses.js';
 import type { OpenLog } from './logs.js';
 import type { PublishedSources } from './published.js';
-import { unlessPossiblyOld } from '#operations/auditor/evidence/possibly-old-judge.js';
 import { explainRefusal } from '#evidence/messages/render.js';
 
 export interface EvidenceFlags extends GenesisFlags {
@@ -194,7 +190,8 @@ class Sources {
       withLog: (pool, own) => {
         const log = this.#logOf(this.#pools.all.indexOf(pool), logs);
         const hasFiles = files.added.size > 0 || published !== null;
-        const evidence = log === undefined ? own : withLog(own, pool, log, hasFiles, demand);
+        const evidence =
+          log === undefined ? own : withLog(own, pool, { ...log, ...log.gatherWith(demand) }, hasFiles);
         return published?.around(evidence, files) ?? evidence;
       },
     });
@@ -240,66 +237,4 @@ class Sources {
     const message = `${name}: ${explainRefusal({ reason }).en}; check --genesis`;
     this.#failure ??= new CliError(exitCodes.verificationFailed, 'ANOTHER_CLUSTER', message);
   }
-}
-
-/** The files and the log of one TAA together. */
-function withLog(
-  files: FilesOfTaa,
-  pool: TaaPool,
-  opened: OpenLog,
-  hasFiles: boolean,
-  demand: OutsideDateDemand | undefined,
-): TaaEvidence {
-  const log = opened.judgeWith(demand);
-  let lacksDoubts: boolean | undefined;
-  const withFiles: Judge = async (token, bytes) => {
-    const ofFiles = await files.judge(token, bytes);
-    const isOnlyInLog = ofFiles === null || isUnrelated(ofFiles);
-    if (isOnlyInLog && !(lacksDoubts ??= await knowsLess(opened, pool))) return log(token, bytes);
-    const verdict = await files.judge(token, bytes, await log.fetch(token));
-    // The log knows why it has no evidence.
-    if (verdict === null || isUnrelated(verdict)) return log(token, bytes);
-    if (verdict.answer !== 'provisional') return verdict;
-    // The log may hold a doubt that no file proves yet.
-    const ofLog = await log(token, bytes);
-    if (ofLog?.answer === 'inDoubt' && verdict.recordedAt === undefined) return ofLog;
-    // The files say nothing against the token, and the answer of a running cluster does not age.
-    return verdict.overdue !== undefined && ofLog !== null && isCovered(ofLog.answer) ? ofLog : verdict;
-  };
-  return {
-    taa: files.taa,
-    isFromLog: true,
-    judge: unlessPossiblyOld(hasFiles ? withFiles : log, log, opened.possiblyOld),
-    partsFor: async (token, bytes) => files.partsFor(token, bytes, await log.fetch(token)),
-    theftOf: theftFinder(pool, opened),
-  };
-}
-
-/** A doubt in the user's files counts for every token, also if the log is an older copy, or was rewritten without the doubt. */
-async function knowsLess(log: OpenLog, { pool }: TaaPool): Promise<boolean> {
-  for (const device of pool.devices) {
-    // A failed call only chooses the slower way, which reads the files and the log together.
-    const fetched = await log.doubtsFile(device).catch(() => null);
-    if (fetched?.ok !== true || pool.knowsMoreThan(fetched.file)) return true;
-  }
-  return false;
-}
-
-/** Asks by the key and not by the token, because a subscriber or a backup no longer knows a stolen unit that was removed. */
-function theftFinder({ pool }: TaaPool, log: OpenLog): TaaEvidence['theftOf'] {
-  let listed: readonly Doubt[] | undefined;
-  const fetched = new Set<string>();
-  return async (key): Promise<Theft | null> => {
-    listed ??= await log.doubts();
-    const reports = listed.filter((doubt) => isAboutKey(doubt, key));
-    for (const device of reports.flatMap(({ devices }) => devices.slice(0, 1))) {
-      if (fetched.has(device)) continue;
-      fetched.add(device);
-      const doubts = await log.doubtsFile(device);
-      if (doubts.ok) pool.add(doubts.file);
-    }
-    // A copy of the log may end between the report and the next doubts file.
-    const doubt = reports.find((one) => isTheftOf(one, key));
-    return pool.theftOf(key) ?? (doubt === undefined ? null : { doubt, knownAt: doubt.reported, files: [] });
-  };
 }

@@ -2,7 +2,7 @@
 
 import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
 import { clusterSource, directorySource } from '#operations/auditor/evidence/source.js';
-import { logJudge, type LogJudge } from '#operations/auditor/evidence/token-judge.js';
+import { logGatherer, type LogGatherer } from '#operations/auditor/evidence/log-gatherer.js';
 import { unitsInCluster, unitsInCopy } from '#operations/auditor/evidence/unit-directory.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { taiFromDate } from '#base/time/leap-table.js';
@@ -20,7 +20,7 @@ export interface OpenLog {
   readonly name: string;
   /** As the log itself states it. */
   readonly genesis: VerifiedGenesis;
-  readonly judgeWith: (demand: OutsideDateDemand | undefined) => LogJudge;
+  readonly gatherWith: (demand: OutsideDateDemand | undefined) => LogGatherer;
   /** Of all devices that the user may see, without proof. */
   readonly doubts: () => Promise<readonly Doubt[]>;
   readonly doubtsFile: (device: string) => Promise<FetchedDoubts>;
@@ -41,8 +41,8 @@ export const withCluster = (
     return work({
       name: 'the cluster',
       genesis,
-      judgeWith: (demand) =>
-        logJudge(
+      gatherWith: (demand) =>
+        logGatherer(
           units,
           (client) => clusterSource(connection, client),
           trustOfGenesis(genesis.genesis),
@@ -67,8 +67,8 @@ export async function withCopies(
     const opened: OpenLog = {
       name: path,
       genesis,
-      judgeWith: (demand) =>
-        logJudge(
+      gatherWith: (demand) =>
+        logGatherer(
           units,
           (device) => directorySource(log, device),
           trustOfGenesis(genesis.genesis),

@@ -19,7 +19,8 @@ import { MAX_STAMPS_OF_PROOF } from '#verifier/documents/limits.js';
 import { addTo } from '#verifier/documents/names.js';
 import type { FoundStamp } from '#verifier/documents/stamp.js';
 import { decodeProofFile, encodeProofFile } from '#evidence/proof/file.js';
-import { isLoss, keepEarlierProof, shownBy, type Shown } from './earlier-proof.js';
+import { isFinal, isLoss, shownBy, type Shown } from '#evidence/proof/proof-worth.js';
+import { keepEarlierProof } from './earlier-proof.js';
 import type { Evidence, ProofSource } from './evidence.js';
 
 const READABLE_FOR_ALL = 0o644;
@@ -148,7 +149,7 @@ async function saveProof(
       );
     return failed(untranslated(messageOf(error)));
   }
-  const verdicts = proven.map(({ token }) => pools.judge(token));
+  const verdicts = proven.map(({ token }) => pools.verdictFor(token));
   const needsFinalEvidence = verdicts.some(
     (verdict) => repeatedFields(verdict?.reasons ?? []).needsFinalEvidence === true,
   );
@@ -158,13 +159,7 @@ async function saveProof(
     failure: null,
     earlierFile,
     needsFinalEvidence,
-    isSettled:
-      !needsFinalEvidence &&
-      verdicts.every(
-        (verdict) =>
-          verdict?.closed !== undefined ||
-          ['yes', 'yesWithoutInterlock', 'no'].includes(verdict?.answer ?? ''),
-      ),
+    isSettled: !needsFinalEvidence && verdicts.every(isFinal),
     saveAgainAt: dates.length === 0 ? null : dates.reduce(max),
     freeText: [
       ...new Set(

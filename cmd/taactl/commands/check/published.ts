@@ -6,7 +6,6 @@ import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual } from '#evidence/messages/text.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { distinctGeneses, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
@@ -136,11 +135,11 @@ export class PublishedSources {
 
   /** Fetches for a token that `addTo` has missed. */
   around(evidence: TaaEvidence, files: FileEvidence): TaaEvidence {
-    const judge: Judge = async (token, bytes) => {
+    const gather: TaaEvidence['gather'] = async (token, bytes) => {
       await this.#addEvidenceFor(token, files);
-      return evidence.judge(token, bytes);
+      return evidence.gather(token, bytes);
     };
-    return { ...evidence, judge: Object.assign(judge, evidence.judge) };
+    return { ...evidence, gather };
   }
 
   readonly isUnfetched: IsUnfetched = (tokens, missingLists, unrecorded) =>

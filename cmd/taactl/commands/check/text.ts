@@ -1,7 +1,7 @@
 /** Formats the result of `taactl check` for each document as text. Even a narrow terminal gets every column, because any column may hold an answer. */
 
 import type { Language } from '#base/language.js';
-import { shownAnswer } from '#evidence/answer/answer.js';
+import { shownAnswer } from '#evidence/moment/rules/answer.js';
 import { byName, hasSeveralTaas } from '#verifier/documents/output/summary.js';
 import type { CheckRecord } from '#verifier/documents/record.js';
 import type { DocumentResult } from '#verifier/documents/rows.js';

@@ -1,7 +1,7 @@
 /** Messages that describe doubts and missing evidence. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
-import type { Judged, Missing } from '../../answer/answer.js';
+import type { Judged, Missing } from '../../moment/rules/answer.js';
 import { doubtReasons } from '../../answer/doubt-reasons.js';
 import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../text.js';
 import { amendmentKindOf, isOpenEnded, isWithdrawn, type Doubt } from '../../doubts/doubt.js';

@@ -1,7 +1,7 @@
 /** The sentences of a Yes and of a provisional answer. */
 
 import type { TaiNs } from '#base/time/types.js';
-import type { Answer, Shown } from '../../answer/answer.js';
+import type { Answer, Shown } from '../../moment/rules/answer.js';
 import { bilingual, type Bilingual } from '../text.js';
 import type { Basis } from '../../moment/basis.js';
 import type { ReasonWith } from '../../reasons/reason.js';

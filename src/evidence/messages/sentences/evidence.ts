@@ -1,7 +1,7 @@
 /** The sentences about evidence that is missing, does not meet the reader's demands, or is of another TAA. */
 
 import { taiFromDate } from '#base/time/leap-table.js';
-import type { Answer } from '../../answer/answer.js';
+import type { Answer } from '../../moment/rules/answer.js';
 import { bidiIsolate, bilingual, capitalised, type Bilingual } from '../text.js';
 import type { AuditAnchor } from '../../moment/anchors.js';
 import { answerWord } from '../answer-words.js';

@@ -2,7 +2,7 @@
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TaiInterval } from '#base/time/types.js';
-import { knownDoubts, type DoubtSources } from '../../answer/findings.js';
+import { knownDoubts, type DoubtSources } from '../doubts/findings.js';
 import type { Doubt } from '../../doubts/doubt.js';
 import type { TimeStampToken } from '../../time-stamp-token.js';
 import { auditsAround } from '../audits.js';

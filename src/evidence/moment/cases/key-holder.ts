@@ -10,8 +10,8 @@
  */
 
 import { sha256 } from '#base/crypto.js';
-import { isTheftOf, isWithdrawnSince } from '../../answer/theft.js';
-import type { DoubtSources } from '../../answer/findings.js';
+import { isTheftOf, isWithdrawnSince } from '../doubts/theft.js';
+import type { DoubtSources } from '../doubts/findings.js';
 import type { Doubt } from '../../doubts/doubt.js';
 import type { VerifiedDoubts } from '../../doubts/file.js';
 import { isSameDoubt } from '../../doubts/known-doubts.js';

@@ -3,8 +3,8 @@
  * that they read. The answers about an audit certificate and from a coverage statement use these rules too.
  */
 
-import type { Answer, Missing, PartAnswer } from '../../answer/answer.js';
-import type { Findings } from '../../answer/findings.js';
+import type { Answer, Missing, PartAnswer } from './answer.js';
+import type { Findings } from '../doubts/findings.js';
 import type { JudgedMoment } from '../index.js';
 import type { NeededEvidence } from '../objections/premature-no.js';
 

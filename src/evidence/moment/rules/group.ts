@@ -4,7 +4,7 @@
  * the order of the rules, and ../group.ts gathers the facts that they read.
  */
 
-import type { Missing } from '../../answer/answer.js';
+import type { Missing } from './answer.js';
 import type { GroupMember } from '../group.js';
 import type { JudgedMoment } from '../index.js';
 import type { NeededEvidence } from '../objections/premature-no.js';

@@ -4,8 +4,8 @@
  * read.
  */
 
-import type { Missing } from '../../answer/answer.js';
-import type { Findings } from '../../answer/findings.js';
+import type { Missing } from './answer.js';
+import type { Findings } from '../doubts/findings.js';
 import { weakestBasis } from '../basis.js';
 import type { GroupMember } from '../group.js';
 import type { JudgedMoment } from '../index.js';

@@ -12,7 +12,7 @@ import { encode } from '#base/cbor.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { constantContentKey, contentKey, remembering } from '#base/caches/remember.js';
 import type { TaiInterval } from '#base/time/types.js';
-import { taiOf, type UtcMoment } from '#evidence/answer/leap-seconds.js';
+import { taiOf, type UtcMoment } from '#evidence/moment/question/leap-seconds.js';
 import { readMeasurementRecord } from '#evidence/log/audit-records.js';
 import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import type { ProvenLeaf } from '#evidence/log/receipt.js';

@@ -5,7 +5,7 @@
 
 import { clockFactsOf, correctionTypes, type CorrectionFact } from '../clock-charts/history.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { findingsOfCertificate, newestDoubts, type Findings } from '#evidence/answer/findings.js';
+import { findingsOfCertificate, newestDoubts, type Findings } from '#evidence/moment/doubts/findings.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import type { CurrentDoubts } from './source.js';

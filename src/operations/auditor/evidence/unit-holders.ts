@@ -5,7 +5,7 @@
 
 import { sha256 } from '#base/crypto.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import { isTheftOf } from '#evidence/answer/theft.js';
+import { isTheftOf } from '#evidence/moment/doubts/theft.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';

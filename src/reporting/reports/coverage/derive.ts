@@ -8,7 +8,7 @@ import { equalBytes, hexOf } from '#base/bytes.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import { DAY, NS_PER_MS, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { nextMonthPosix } from '#base/time/utc-label.js';
-import { monthOf } from '#evidence/answer/leap-seconds.js';
+import { monthOf } from '#evidence/moment/question/leap-seconds.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import type { Evidence } from '#evidence/moment/evidence.js';
 import { isRecordingKey, type DeviceStateRecord } from '#evidence/moment/device-state.js';

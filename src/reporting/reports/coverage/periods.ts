@@ -6,7 +6,7 @@
 
 import { max } from '#base/time/arithmetic.js';
 import { taiNs, type TaiInterval } from '#base/time/types.js';
-import type { DoubtSources } from '#evidence/answer/findings.js';
+import type { DoubtSources } from '#evidence/moment/doubts/findings.js';
 import { errorClassOf } from '#evidence/coverage/error-class.js';
 import { auditsAround, endOf, reachOf } from '#evidence/moment/audits.js';
 import { weakestBasis, type Basis } from '#evidence/moment/basis.js';

@@ -2,7 +2,7 @@
 
 import { min } from '#base/time/arithmetic.js';
 import { safeText } from '#base/safe-text.js';
-import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
+import { isCovered, shownAnswer } from '#evidence/moment/rules/answer.js';
 import {
   bilingual,
   counted,

@@ -4,7 +4,7 @@ import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import { isCovered, shownAnswer, type Shown } from '#evidence/answer/answer.js';
+import { isCovered, shownAnswer, type Shown } from '#evidence/moment/rules/answer.js';
 import { byGravity } from '#evidence/answer/rankings.js';
 import { answers } from '#evidence/messages/answer-words.js';
 import type { AnswerWords } from '#evidence/messages/answers.js';

@@ -1,7 +1,7 @@
 /** Words the answer about a token when no bracket decided it (a coverage statement did, say), for `taactl cert verify` and the verification page. */
 
 import type { TaiNs } from '#base/time/types.js';
-import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
+import { isCovered, shownAnswer } from '#evidence/moment/rules/answer.js';
 import { bidiIsolate, bilingual, instant, untranslated } from '#evidence/messages/text.js';
 import type { Verdict } from '#evidence/answer/token-verdict.js';
 import type { AnswerWords } from '#evidence/messages/answers.js';

@@ -4,8 +4,7 @@
  * depends on who has chosen the list.
  */
 
-import type { Reason } from '#evidence/reasons/reason.js';
-import { bestAddress, type ForeignCertificate } from '#evidence/validity/certificate.js';
+import type { ForeignCertificate } from '#evidence/validity/certificate.js';
 import type { Claim, RevocationState } from '#evidence/validity/revocation.js';
 import type { RevocationList } from '#evidence/validity/validation-data.js';
 
@@ -29,8 +28,8 @@ export interface ClaimContext {
 
 export interface Suspicion {
   readonly origin: Origin;
-  readonly cause: Reason;
-  readonly advice: Reason;
+  readonly claim: Claim;
+  readonly isIssuerKnown: boolean;
 }
 
 /** Gives the state that a certificate would have if some of its claims were verified. */
@@ -51,25 +50,8 @@ export function findSuspicion(
       ...state,
       revocations: [...state.revocations, ...state.claims.filter(isBelieved)],
     });
-    if (changesAnswer(believe)) return { origin, ...explainClaim(claim, context) };
+    if (changesAnswer(believe))
+      return { origin, claim, isIssuerKnown: context.isIssuerKnown(claim.certificate) };
   }
   return null;
 }
-
-function explainClaim({ certificate, list }: Claim, context: ClaimContext): Omit<Suspicion, 'origin'> {
-  const signer = certificate.subjectName.label;
-  const issuer = certificate.issuerName.label;
-  const algorithm = list.unjudgedScheme;
-  if (algorithm === null && !context.isIssuerKnown(certificate))
-    return { cause: { code: 'CA_CERTIFICATE_MISSING', signer }, advice: addIssuerOf(certificate) };
-  return {
-    cause: { code: 'LIST_NOT_VERIFIABLE', signer, issuer, algorithm },
-    advice: { code: 'ASK_CA', issuer },
-  };
-}
-
-export const addIssuerOf = ({ issuerName, issuerAddresses }: ForeignCertificate): Reason => ({
-  code: 'CHECK_WITH_CA_FILES',
-  issuer: issuerName.label,
-  address: bestAddress(issuerAddresses),
-});

@@ -1,6 +1,6 @@
 /**
  * Fetches what the CAs say about certificates, for one check, through a source that the caller supplies. Each
- * URL is requested once. ./certificate-judge.ts chooses the certificates, and so the addresses.
+ * URL is requested once. ./certificate-gatherer.ts chooses the certificates, and so the addresses.
  */
 
 import { hexOf } from '#base/bytes.js';
@@ -27,22 +27,13 @@ import {
   type RevocationList,
   type ValidationData,
 } from '#evidence/validity/validation-data.js';
-import type { FetchedKind, RevocationSource } from '../../fetching/revocation-source.js';
-
-/** Why the current list of a certificate could not be had. */
-export type FetchFailure =
-  | 'notFetched'
-  /** A current list came, and does not clear the certificate. */
-  | 'notUsable'
-  /** Only a responder is named, and a request needs the key of the CA. */
-  | 'noIssuer'
-  /** The source is not guarded, and the certificate leads to no root. */
-  | 'notAsked';
+import type { WhyUnfetched } from './stamp-facts.js';
+import type { FetchedKind, RevocationSource } from '#evidence/validity/revocation-source.js';
 
 export interface Fetched {
   readonly data: ValidationData;
   /** Always null if the certificate has ended or has no HTTP address, because nobody need publish a list then. */
-  readonly failure: FetchFailure | null;
+  readonly failure: WhyUnfetched | null;
 }
 
 /** The CAs that have signed a certificate. */

@@ -1,6 +1,6 @@
 /** Chooses the verification page's banner after a check of documents. The banner is green only if the good result covers every file that was given. */
 
-import { isCovered } from '#evidence/answer/answer.js';
+import { isCovered } from '#evidence/moment/rules/answer.js';
 import { bilingual, counted, type Bilingual } from '#evidence/messages/text.js';
 import { attentionLines, countsLine, resultHeadline } from '../../documents/output/report/check-report.js';
 import type { Headline } from '../../documents/output/report/markup.js';

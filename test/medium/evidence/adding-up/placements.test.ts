@@ -19,6 +19,7 @@ import {
   requestFor,
   tokenOver,
   trustingJudge,
+  withAnswer,
   type Files,
 } from '../../../support/verifier/documents/documents.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
@@ -36,7 +37,7 @@ const judge: Judge = async (token, bytes) => {
   if (isOn(token.time, days.selfMade) || isOn(token.time, days.ownSelfMade)) return null;
   const verdict = await trustingJudge(token, bytes);
   const isDoubted = isOn(token.time, days.ownDoubted) || isOn(token.time, days.doubted);
-  return verdict !== null && isDoubted ? { ...verdict, answer: 'inDoubt' } : verdict;
+  return verdict !== null && isDoubted ? withAnswer(verdict, 'inDoubt') : verdict;
 };
 
 const forger = newUnit('Self-made TSA');

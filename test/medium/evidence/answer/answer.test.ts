@@ -9,7 +9,7 @@ import { readInstant } from '#platform/files/written-instant.js';
 import { generateKey } from '#platform/pki/signer.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
-import { parseTypedMoment, utcMomentOf } from '#evidence/answer/leap-seconds.js';
+import { parseTypedMoment, utcMomentOf } from '#evidence/moment/question/leap-seconds.js';
 import { decodeDoubtsFile, encodeDoubtsFile } from '#evidence/doubts/file.js';
 import {
   decodeBracket,
@@ -20,7 +20,7 @@ import {
   verifyGenesis,
 } from '#verifier/index.js';
 import { hasGap } from '#evidence/moment/evidence.js';
-import { answerOfRefusal } from '#evidence/answer/answer.js';
+import { answerOfRefusal } from '#evidence/moment/rules/answer.js';
 import { describeMoment } from '#evidence/messages/answers.js';
 import type { Asked, JudgedMoment } from '#evidence/moment/index.js';
 import { clusterId, runOf, S } from '../../../support/state-machine/cluster.js';

@@ -3,9 +3,9 @@
 import test from 'ava';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { DAY, taiNs } from '#base/time/types.js';
-import { conclude, type Judged, type PartAnswer } from '#evidence/answer/answer.js';
+import { conclude, type Judged, type PartAnswer } from '#evidence/moment/rules/answer.js';
 import { doubtLines, describeDoubt, missingLines } from '#evidence/messages/details/findings.js';
-import { findingsOf, type DoubtSources, type Findings } from '#evidence/answer/findings.js';
+import { findingsOf, type DoubtSources, type Findings } from '#evidence/moment/doubts/findings.js';
 import { OPEN_END, type Doubt } from '#evidence/doubts/doubt.js';
 import type { VerifiedDoubts } from '#evidence/doubts/file.js';
 import {

@@ -4,8 +4,8 @@
  */
 
 import test from 'ava';
-import { summariseMoment } from '#evidence/answer/token-verdict.js';
-import { combineAnswers } from '#evidence/answer/several-taas.js';
+import { summariseMoment } from '#evidence/answer/outcome.js';
+import { answerToken } from '#evidence/answer/explain-token.js';
 import { directorySource, evidenceOfMoment } from '#operations/auditor/evidence/source.js';
 import { nodeVerifier } from '#verifier/index.js';
 import { describeMoment } from '#evidence/messages/answers.js';
@@ -68,9 +68,9 @@ for (const [title, [answer]] of Object.entries(oldEvidenceStories))
       const { facts = noFacts, ...verdict } = summariseMoment(judge(other, (await other.fetch()).files));
       const yes = { ...verdict, recordedAt: made.latest, facts: { ...facts, isRecorded: true } };
       t.is(yes.answer, 'yes');
-      const combined = combineAnswers([
-        { taa: { name: 'A', hash: 'a' }, verdict: yes, thefts: [] },
-        { taa: { name: 'B', hash: 'b' }, verdict: summariseMoment(await answerIf(title)), thefts: [] },
+      const combined = answerToken([
+        { taa: { name: 'A', hash: 'a' }, files: { outcomes: [yes] } },
+        { taa: { name: 'B', hash: 'b' }, files: { outcomes: [summariseMoment(await answerIf(title))] } },
       ]);
       t.like(combined, { answer, taa: { name: 'B' } });
     });

@@ -5,7 +5,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { directorySource } from '#operations/auditor/evidence/source.js';
-import { logJudge } from '#operations/auditor/evidence/token-judge.js';
+import { logJudge } from '../../../support/evidence/log-judge.js';
 import { generateKey } from '#platform/pki/signer.js';
 import { encodeProofFile } from '#verifier/index.js';
 import { describeMoment } from '#evidence/messages/answers.js';
@@ -58,7 +58,9 @@ test('a proof file keeps the empty bracket of an idle standby, and so asks for n
   const proof = encodeProofFile([{ token, files: (await tell?.(scene)) ?? [] }]);
   const pool = new PooledEvidence(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
   t.true(pool.add(proof).ok);
-  t.like(askPool(pool, token), { answer: 'notShown', mayBeForbidden: true, askAgainAt: undefined });
+  const verdict = askPool(pool, token);
+  t.like(verdict, { answer: 'notShown', askAgainAt: undefined });
+  t.true(verdict?.reasonCodes.includes('MAY_BE_FORBIDDEN'));
 });
 
 test('a check that has just fetched the bracket says No without a later record', async (t) => {

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import { directorySource } from '#operations/auditor/evidence/source.js';
-import { logJudge } from '#operations/auditor/evidence/token-judge.js';
+import { logJudge } from '../../../support/evidence/log-judge.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { answerNamed, unnamed } from '../../../support/verifier/pages/named-taas.js';
 import { HOUR, MINUTE, taiNs } from '#base/time/types.js';

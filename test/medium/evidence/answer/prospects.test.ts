@@ -2,7 +2,9 @@
 
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';
-import { asProvisional, summariseMoment } from '#evidence/answer/token-verdict.js';
+import { answerToken } from '#evidence/answer/explain-token.js';
+import { summariseMoment } from '#evidence/answer/outcome.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
 import { nodeVerifier } from '#verifier/index.js';
 import { describeMoment } from '#evidence/messages/answers.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
@@ -45,7 +47,9 @@ for (const [token, sceneOf, prospect, en, ja] of [
     const final = await answerOf(scene.idle(3));
     const { title } = describeMoment(final);
     t.true(title.en.startsWith(`${en}:`) && !title.en.includes('become'), title.en);
-    const held = withWords(asProvisional(summariseMoment(final), [{ code: 'AWAIT_QUORUM' }]));
+    const held = withWords(
+      answerToken([{ log: { outcomes: [summariseMoment(final)] }, possiblyOldNode: 'tokyo' }]) as Verdict,
+    );
     for (const reason of [summaryOf(early).reason, describeMoment(early).title, held.reason])
       t.true(reason.en.includes(prospect) && reason.ja.includes(`「${ja}」`), reason.en);
   });

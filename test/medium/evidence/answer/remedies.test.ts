@@ -538,6 +538,8 @@ const stories: Readonly<Record<string, Story>> = {
 const withoutRow = [
   // An order of the TAA's staff, which needs a running cluster. test/slow/cluster/members/head-restore.test.ts types it.
   /has entered its earlier doubts \(taactl doubt enter\)/,
+  // It needs a CA's server. test/medium/verifier/documents/validity/fetching.test.ts gives the flag.
+  /with --fetch-crls, taactl check fetches it/,
   // These two are about an audit certificate and a TLS certificate, and are no part of an answer.
   /^openssl cms -verify -binary/,
   /issue it with taactl ca issue/,

@@ -4,10 +4,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { contradictionReasons } from '#evidence/answer/doubt-reasons.js';
-import { bareVerdict } from '#evidence/answer/token-verdict.js';
+import { bareOutcome } from '#evidence/answer/outcome.js';
 import { asClauses } from '#evidence/messages/render.js';
 import { readSavedCheckpoints } from '#operations/auditor/saved-checkpoints.js';
-import { combineAnswers } from '#evidence/answer/several-taas.js';
+import { answerToken } from '#evidence/answer/explain-token.js';
 import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
@@ -45,10 +45,9 @@ test('a contradiction is named in an answer from public evidence, and in the ans
   t.regex(verdict?.reason.en ?? '', NAMED);
   const answers = [[], contradictionReasons(verdict?.contradiction)].map((reasons, i) => ({
     taa: { name: `taa${i}`, hash: '' },
-    verdict: bareVerdict('yes', reasons),
-    thefts: [],
+    files: { outcomes: [bareOutcome('yes', reasons)] },
   }));
-  t.regex(asClauses(combineAnswers(answers)?.reasons ?? [], 'holder').en, /taa1, two lists of doubts/);
+  t.regex(asClauses(answerToken(answers)?.reasons ?? [], 'holder').en, /taa1, two lists of doubts/);
 });
 
 test('every output of check and cert verify names a contradiction, and a proof that is saved again keeps the doubt', async (t) => {

@@ -17,6 +17,7 @@ import { readTimeStampToken, tokenHash } from '#evidence/time-stamp-token.js';
 import { openFolder } from '#verifier/documents/folder.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import { examineDocuments } from '#verifier/examination/documents.js';
+import { combineTaas } from '#verifier/documents/combine-taas.js';
 import { FileEvidence, type ListFinder } from '#verifier/examination/file-evidence.js';
 import { busyHours, pathByCustomer } from '../../../support/evidence/busy-hours.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
@@ -85,7 +86,7 @@ test('a list among the documents is verified twice, and its copy is not searched
 
 test('a token that was not expected gets its record, and never "not on record"', async (t) => {
   const { pools, tokens, findList } = await setUp();
-  const { judge } = new FileEvidence(pools, findList).of(first(pools.all));
+  const { judge } = combineTaas([new FileEvidence(pools, findList).of(first(pools.all))]);
   for (const token of tokens) t.like(await judge(token, token.info), { answer: 'yes', basis: 'recorded' });
 });
 
@@ -95,7 +96,7 @@ test('a list that is damaged between its two readings is named, and counts as mi
   const evidence = new FileEvidence(pools);
   await evidence.add(file);
   file.open.mock.mockImplementation(() => Promise.resolve(bytesSource(first(lists).subarray(0, -1))));
-  const verdict = await evidence.of(first(pools.all)).judge(first(tokens), first(tokens).info);
+  const verdict = await combineTaas([evidence.of(first(pools.all))]).judge(first(tokens), first(tokens).info);
   t.like(verdict, { answer: 'notShown', missingLists: [file.name] });
   t.deepEqual([...evidence.refused.keys()], [file.name]);
 });
@@ -134,5 +135,5 @@ test('a pool forgets no hourly list, even after 150 MiB of later lists', async (
   const model = decodeTokenListsFile(later);
   for (let hours = 0, bytes = 0; bytes < 150 << 20; hours++, bytes += later.length)
     t.is(pools.add(encodeTokenListsFile({ ...model, hour: (model.hour as number) + hours })).refusal, null);
-  t.like(pools.judge(first(tokens)), { answer: 'yes' });
+  t.like(pools.verdictFor(first(tokens)), { answer: 'yes' });
 });

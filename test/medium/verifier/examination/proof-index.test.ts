@@ -8,6 +8,7 @@ import { verifyGenesis } from '#evidence/genesis.js';
 import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
+import { combineTaas } from '#verifier/documents/combine-taas.js';
 import { FileEvidence } from '#verifier/examination/file-evidence.js';
 import { ProofIndex } from '#verifier/examination/proof-index.js';
 import { bytesSource } from '#verifier/documents/source.js';
@@ -25,7 +26,7 @@ async function setUp() {
   const openings = mock.method(taa.pool, 'openProof').mock;
   const answers = mock.method(taa.pool, 'answerToken').mock;
   const evidence = new FileEvidence(pools);
-  const { judge, partsFor } = evidence.of(taa);
+  const { judge, partsFor } = combineTaas([evidence.of(taa)]);
   return {
     scene,
     stamps,

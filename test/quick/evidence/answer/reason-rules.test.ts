@@ -3,7 +3,7 @@
 import test from 'ava';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { coveredReasons, reasonRules, type ReasonFacts } from '#evidence/answer/covered-reason.js';
-import type { Findings } from '#evidence/answer/findings.js';
+import type { Findings } from '#evidence/moment/doubts/findings.js';
 import { decidingRule, namesOf } from '../../../support/evidence/rules.js';
 
 const MARCH_3 = taiFromDate(Date.UTC(2026, 2, 3));

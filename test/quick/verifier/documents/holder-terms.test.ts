@@ -1,7 +1,8 @@
 /** Tests that the texts for the holder of a document use none of the technical terms of auditors and operators. */
 
 import test from 'ava';
-import { bareVerdict, type Judge } from '#evidence/answer/token-verdict.js';
+import { bareOutcome } from '#evidence/answer/outcome.js';
+import type { Judge, Verdict } from '#evidence/answer/token-verdict.js';
 import { asClauses } from '#evidence/messages/render.js';
 import { headwords } from '#verifier/documents/output/table.js';
 import { legendOf } from '#verifier/documents/output/report/legend.js';
@@ -36,11 +37,11 @@ test('a row gives its reason in plain words, but leaves what people wrote and ho
   const bytes = Buffer.from('a');
   const judge: Judge = () =>
     withWords(
-      bareVerdict('no', [
+      bareOutcome('no', [
         { code: 'ANOTHER_SIGNER' },
         stopBecauseOf('the unit is open'),
         { code: 'NODE_POSSIBLY_OLD', node: 'unit-1' },
-      ]),
+      ]) as Verdict,
     );
   const [row] = await rowsOf({ a: bytes, 'a.tsr': tokenOver(bytes) }, {}, judge);
   t.regex(row?.reason.en ?? '', /^No registered signing key .*the unit is open.* The node unit-1 cannot/);

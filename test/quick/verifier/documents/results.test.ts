@@ -15,7 +15,7 @@ import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import type { Answer } from '#verifier/index.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { overallResult } from '#verifier/documents/rows.js';
-import type { Judge, Verdict } from '#evidence/answer/token-verdict.js';
+import { aboutToken, type Judge, type Verdict } from '#evidence/answer/token-verdict.js';
 import {
   april,
   askOn,
@@ -380,7 +380,9 @@ const abc = Buffer.from('abc');
 
 test('each row of the CSV file is a record of the check, after the nine columns of earlier versions', async (t) => {
   const judge: Judge = () => ({
-    ...verdict('provisional'),
+    ...aboutToken(verdict('provisional')),
+    answer: 'provisional',
+    reasons: verdict('provisional').reasons,
     basis: 'recorded',
     recordedAt: april(3),
     askAgainAt: april(4),
@@ -414,7 +416,9 @@ test('each row of the CSV file is a record of the check, after the nine columns 
 test('a row says that a doubt awaits a decision, that an accuracy is disproved, and which lists are missing', async (t) => {
   const details = { awaitsDecision: true, isAccuracyDisproved: true, missingLists: ['a.tokens'] } as const;
   const { documents } = await recordOf({ 'a.pdf': await invoiceAfter() }, {}, () => ({
-    ...verdict('inDoubt'),
+    ...aboutToken(verdict('inDoubt')),
+    answer: 'inDoubt',
+    reasons: verdict('inDoubt').reasons,
     ...details,
   }));
   t.like(documents[0]?.rows[0], details);

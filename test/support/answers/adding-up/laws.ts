@@ -35,7 +35,7 @@ export class Reader {
   async ask(files: readonly Uint8Array[]): Promise<Told> {
     const pools = this.#pools.withoutEvidence();
     for (const file of files) pools.add(file);
-    const verdict = pools.judge(this.#token);
+    const verdict = pools.verdictFor(this.#token);
     const key = JSON.stringify({ ...verdict, facts: null, reasons: null }, (_, value: unknown) =>
       typeof value === 'bigint' ? 0 : value,
     );

@@ -10,8 +10,8 @@ import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { auditNode } from '#operations/auditor/node-audit.js';
 import { equalBytes } from '#base/bytes.js';
-import { isCovered } from '#evidence/answer/answer.js';
-import { newestDoubts } from '#evidence/answer/findings.js';
+import { isCovered } from '#evidence/moment/rules/answer.js';
+import { newestDoubts } from '#evidence/moment/doubts/findings.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { checkpointsIn } from '#evidence/proof/checkpoints.js';

@@ -31,6 +31,9 @@ const vouched: Verdict = {
 /** Vouches for every TSA, so that only the readers stand between a file and a yes. */
 export const trustingJudge: Judge = (token) => (checkSignature(token, []) === 'sound' ? vouched : null);
 
+export const withAnswer = (verdict: Verdict, answer: Verdict['answer']): Verdict =>
+  ({ ...verdict, answer }) as Verdict;
+
 export type Files = Readonly<Record<string, Uint8Array>>;
 
 const inMemory = (files: Files): readonly DocumentFile[] =>

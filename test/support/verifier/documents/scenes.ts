@@ -28,7 +28,16 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import type { DocumentResult } from '#verifier/documents/rows.js';
 import { readSignedData, readSignerInfo } from '#verifier/documents/signatures/signed-data.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
-import { april, askOn, eachResult, replaced, requestFor, tokenOver, trustingJudge } from './documents.js';
+import {
+  april,
+  askOn,
+  eachResult,
+  replaced,
+  requestFor,
+  tokenOver,
+  trustingJudge,
+  withAnswer,
+} from './documents.js';
 import { appendRevision, stream, withAmountChanged, withStamp, withValidationData } from './pdf-updates.js';
 import { attribute, bareTokenOver, SIGNATURE_TIME_STAMP, signatureOver } from './signatures.js';
 import { zipOf } from './zip.js';
@@ -51,7 +60,7 @@ const judge: Judge = async (token, bytes) => {
   const verdict = isOf('unknown') ? null : await trustingJudge(token, bytes);
   if (verdict === null) return null;
   if (isOf('stolen')) return { ...verdict, theftReportedAt: april(29) };
-  return isOf('doubted') ? { ...verdict, answer: 'inDoubt' } : verdict;
+  return isOf('doubted') ? withAnswer(verdict, 'inDoubt') : verdict;
 };
 
 const stampedOn = (day: number) => ({

@@ -4,7 +4,7 @@
  * whichever of the two answers suits them.
  */
 
-import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
+import { isCovered, shownAnswer } from '#evidence/moment/rules/answer.js';
 import { gravestFirst } from '#evidence/answer/rankings.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
 import type { TaaName, Verdict } from '#evidence/answer/token-verdict.js';

@@ -1,6 +1,6 @@
 /** The titles and lines of `taactl check --details`, in English and Japanese. */
 
-import { outsideDateReason } from '#evidence/answer/outside-date.js';
+import { outsideDateReason } from '#evidence/answer/explain-token.js';
 import {
   bidiIsolate,
   bilingual,

@@ -1,7 +1,7 @@
 /** Builds the report of a check of documents for an examiner. The verification page, `taactl check --report` and `taa/verify` all use this report. */
 
 import type { Language } from '#base/language.js';
-import { isCovered, isYes } from '#evidence/answer/answer.js';
+import { isCovered, isYes } from '#evidence/moment/rules/answer.js';
 import { gravestFirst } from '#evidence/answer/rankings.js';
 import {
   bidiIsolate,

@@ -12,7 +12,7 @@ import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { directorySource } from '#operations/auditor/evidence/source.js';
-import { logJudge } from '#operations/auditor/evidence/token-judge.js';
+import { logJudge } from '../../../../support/evidence/log-judge.js';
 import { unitsInCopy } from '#operations/auditor/evidence/unit-directory.js';
 import { UnitHolders } from '#operations/auditor/evidence/unit-holders.js';
 import type { StoredLog } from '#operations/auditor/offline/log.js';

@@ -13,7 +13,7 @@ import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { BracketBuilder, momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { TokenListFinder } from '#operations/auditor/evidence/lists/token-lists.js';
 import { directorySource, sharedJudging } from '#operations/auditor/evidence/source.js';
-import { logJudge } from '#operations/auditor/evidence/token-judge.js';
+import { logJudge } from '../../../../support/evidence/log-judge.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { made, thefts, unitKey } from '../../../../support/evidence/stories/answer-stories.js';

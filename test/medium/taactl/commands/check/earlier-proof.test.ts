@@ -4,8 +4,9 @@ import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, writeFile
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { taiNs } from '#base/time/types.js';
-import type { Answer } from '#evidence/answer/answer.js';
-import { isLoss, keepEarlierProof } from '../../../../../cmd/taactl/commands/check/earlier-proof.js';
+import type { Answer } from '#evidence/moment/rules/answer.js';
+import { isLoss } from '#evidence/proof/proof-worth.js';
+import { keepEarlierProof } from '../../../../../cmd/taactl/commands/check/earlier-proof.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { evidenceFileOf } from '../../../../support/evidence/coverage.js';
 import { recordedInvoice } from '../../../../support/evidence/recorded-invoice.js';

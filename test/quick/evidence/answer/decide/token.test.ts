@@ -1,13 +1,14 @@
-/** Tests, as a table, the rule that combines the answers of two TAAs into one. test/medium/verifier/documents/several-taas.test.ts has real evidence. */
+/** Tests, as a table, how the facts of two TAAs, or of files and a log, give one answer. test/medium/verifier/documents/several-taas.test.ts has real evidence. */
 
 import test from 'ava';
 import { DAY, taiNs } from '#base/time/types.js';
-import type { Answer } from '#evidence/answer/answer.js';
-import { combineAnswers, type TaaAnswer } from '#evidence/answer/several-taas.js';
+import type { Answer } from '#evidence/moment/rules/answer.js';
+import { answerToken } from '#evidence/answer/explain-token.js';
+import type { TaaFacts } from '#evidence/answer/taa-facts.js';
 import { asClauses } from '#evidence/messages/render.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { noFacts, objection } from '#evidence/answer/token-facts.js';
-import { saying } from '../../../support/evidence/asking.js';
+import { saying } from '../../../../support/evidence/asking.js';
 
 const key = new Uint8Array(32);
 const time = taiNs(1_800_000_000n * 10n ** 9n);
@@ -27,9 +28,9 @@ const doubt: Doubt = {
  * @param words the answer, or `silent`. It served the TSA unless `unserved` follows; `recorded`, `confirmed`, `unrecorded`, `doubted` and
  *   `theft` say what else its evidence shows, and `old` and `undated` describe its doubts file. With `searched`, the program has read its log
  */
-function answerOf(name: string, words: string): TaaAnswer {
+function answerOf(name: string, words: string): TaaFacts {
   const [answer = '', ...facts] = words.split(' ');
-  const verdict = {
+  const outcome = {
     answer: answer as Answer,
     reasons: saying(name === 'A' ? 'so' : 'why'),
     tsa: 'TSA',
@@ -53,7 +54,7 @@ function answerOf(name: string, words: string): TaaAnswer {
   return {
     taa: { name, hash: name },
     isFromLog: facts.includes('searched'),
-    verdict: answer === 'silent' ? null : verdict,
+    files: { outcomes: answer === 'silent' ? [] : [outcome] },
     thefts: facts.includes('theft') ? [{ doubt, knownAt: time, files: [] }] : [],
   };
 }
@@ -98,7 +99,7 @@ const table: readonly (readonly [a: string, b: string, result: string, reasonEnd
 for (const [a, b, result, reasonEnd] of table)
   test(`if TAA A says "${a}" and TAA B "${b}", the answer is "${result}" in either order`, (t) => {
     const answers = [answerOf('A', a), answerOf('B', b)];
-    for (const verdict of [answers, answers.toReversed()].map(combineAnswers)) {
+    for (const verdict of [answers, answers.toReversed()].map(answerToken)) {
       t.is(`${verdict?.answer} ${verdict?.taa?.name}`, result);
       t.is(asClauses(verdict?.reasons ?? [], 'holder').en.slice(-reasonEnd.length), reasonEnd);
     }
@@ -106,6 +107,25 @@ for (const [a, b, result, reasonEnd] of table)
 
 test('the answer of a single TAA stays as it is, and two TAAs that do not know the signer give none', (t) => {
   const only = answerOf('A', 'no unserved');
-  t.deepEqual(combineAnswers([only]), { ...only.verdict, taa: only.taa });
-  t.is(combineAnswers([answerOf('A', 'silent'), answerOf('B', 'silent')]), null);
+  t.deepEqual(answerToken([only]), { ...only.files?.outcomes[0], taa: only.taa });
+  t.is(answerToken([answerOf('A', 'silent'), answerOf('B', 'silent')]), null);
 });
+
+/** What the files and the log of one TAA say, whether its node may be out of date, and the answer. */
+const withLog = [
+  ['silent', 'no', false, 'no'],
+  ['yes', 'inDoubt doubted', false, 'yes'],
+  ['provisional', 'inDoubt doubted', false, 'inDoubt'],
+  ['provisional recorded', 'inDoubt doubted', false, 'provisional'],
+  ['provisional', 'yes', false, 'provisional'],
+  ['yes', 'inDoubt doubted', true, 'inDoubt'],
+  ['yes', 'yes', true, 'provisional'],
+  ['no', 'yes', true, 'no'],
+] as const;
+
+for (const [ofFiles, ofLog, isOld, answer] of withLog)
+  test(`files with "${ofFiles}" and ${isOld ? 'an old' : 'a current'} log with "${ofLog}" give "${answer}"`, (t) => {
+    const { files: log = { outcomes: [] } } = answerOf('A', ofLog);
+    const facts = { ...answerOf('A', ofFiles), log, possiblyOldNode: isOld ? 'tokyo' : undefined };
+    t.like(answerToken([facts]), { answer });
+  });

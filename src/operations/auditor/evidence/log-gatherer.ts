@@ -1,5 +1,5 @@
 /**
- * Gives `taactl check` the answer for each token from the log of a cluster, or from a copy of that log. A coverage statement answers if it
+ * Gives `taactl check` the facts about each token from the log of a cluster, or from a copy of that log. A coverage statement is enough if it
  * gives a Yes, because one statement serves a whole day. Any other token gets its bracket.
  */
 
@@ -9,15 +9,15 @@ import { cachingVerifier } from '#base/caches/signature-cache.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
-import {
-  bareVerdict,
-  forgedToken,
-  summariseMoment,
-  type Judge,
-  type Verdict,
-} from '#evidence/answer/token-verdict.js';
+import { bareOutcome, forgedToken, summariseMoment, type SourceOutcome } from '#evidence/answer/outcome.js';
+import type { EvidenceFacts } from '#evidence/answer/taa-facts.js';
+import type { JudgeHints } from '#evidence/answer/token-verdict.js';
 import type { FromLog } from '#evidence/moment/index.js';
-import { decodeTokenListsFile, verifyTokenLists } from '#evidence/moment/list-file.js';
+import {
+  decodeTokenListsFile,
+  verifyTokenLists,
+  type VerifiedTokenLists,
+} from '#evidence/moment/list-file.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import { checkSignature, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
@@ -26,7 +26,7 @@ import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client
 import { needsIndex, reasonsOfGap } from './gaps.js';
 import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
 import { sharedJudging, type EvidenceSource, type FetchedDoubts, type MomentEvidence } from './source.js';
-import { statementJudge } from './statement-judge.js';
+import { statementOutcomeFinder } from './statement-outcomes.js';
 import type { UnitDirectory } from './unit-directory.js';
 import { judgeEvidence, UnitHolders } from './unit-holders.js';
 
@@ -40,23 +40,24 @@ const RETRY: RetryRule = {
 /** The details and the proof of a document need the evidence of its tokens again, just after the check. */
 const MAX_RECENT_TOKENS = 16;
 
-export interface LogJudge extends Judge {
+export interface LogGatherer extends Required<JudgeHints> {
+  readonly gather: (token: TimeStampToken) => Promise<EvidenceFacts>;
   /** The files that `taactl cert get --token` would write, and the lists under their anchors; none if the log has no evidence for the token. */
   readonly fetch: (token: TimeStampToken) => Promise<FromLog>;
 }
 
 /**
- * The judge throws JudgeNotReady if a token needs the index that the nodes are still building, or a scan that has failed. It throws an
+ * The gatherer throws JudgeNotReady if a token needs the index that the nodes are still building, or a scan that has failed. It throws an
  * RpcError if the cluster stays out of reach, and a CliError or ProofError if the log is damaged. `trust` must be of the log's own genesis.
  * @param now the reader's present time, against which the evidence in a copy of the log ages; absent for a running cluster
  */
-export function logJudge<Device>(
+export function logGatherer<Device>(
   directory: UnitDirectory<Device>,
   sourceOf: (device: Device) => EvidenceSource,
   trust: BundleTrust,
   demand?: OutsideDateDemand,
   now?: TaiNs,
-): LogJudge {
+): LogGatherer {
   const verifier = cachingVerifier(nodeVerifier);
   const shared = sharedJudging(verifier, now);
   const cached = sourceCache();
@@ -67,40 +68,40 @@ export function logJudge<Device>(
     if (evidence !== null) recent.set(token, evidence);
     return evidence;
   };
-  let byStatement: ReturnType<typeof statementJudge> | undefined;
-  const judge = async (token: TimeStampToken): Promise<Verdict | null> => {
+  let byStatement: ReturnType<typeof statementOutcomeFinder> | undefined;
+  const findOutcome = async (token: TimeStampToken): Promise<SourceOutcome | null> => {
     for (const source of holders.atFirst(token)) {
       if (source.indexedLog === null) break;
-      byStatement ??= statementJudge(
+      byStatement ??= statementOutcomeFinder(
         source.indexedLog,
         (device) => doubtsOf(source, device),
         async (device) => (await source.ofDevice(device))?.indexedLog ?? null,
         trust,
         verifier,
       );
-      const verdict = await byStatement(source.device, token);
-      if (verdict !== null) return verdict;
+      const outcome = await byStatement(source.device, token);
+      if (outcome !== null) return outcome;
     }
     const evidence = await evidenceFor(token);
     if (evidence === null) return checkSignature(token, holders.units) === 'wrong' ? forgedToken : null;
     return summariseMoment(judgeEvidence(evidence, token, shared));
   };
-  const judgeWithDemand: typeof judge = async (token) => {
-    const verdict = await judge(token);
-    if (verdict === null || demand === undefined) return verdict;
-    if (verdict.recordedAt === undefined) return demand.applyTo(verdict, token, []);
+  const findAnchoredLists = async (token: TimeStampToken): Promise<readonly VerifiedTokenLists[]> => {
     let found: readonly FoundLists[] = await listsAmong(holders.known(token), token);
     // A host may record the tokens of a unit that is registered only for its partner.
     const evidence = found.length === 0 ? await evidenceFor(token) : null;
     if (evidence !== null) found = withPartners(evidence);
     const lists = (await anchoredLists(found)).map((file) => verifyTokenLists(file, trust, verifier));
-    return demand.applyTo(
-      verdict,
-      token,
-      lists.filter((file) => file.ok),
-    );
+    return lists.filter((file) => file.ok);
   };
-  return Object.assign((token: TimeStampToken) => withRetries(() => judgeWithDemand(token), notShown), {
+  const gather = async (token: TimeStampToken): Promise<EvidenceFacts> => {
+    const outcome = await findOutcome(token);
+    if (outcome === null) return { outcomes: [] };
+    const lists = demand && outcome.recordedAt !== undefined ? await findAnchoredLists(token) : [];
+    return { outcomes: [outcome], outsideDate: demand?.findFacts(token, lists) };
+  };
+  return {
+    gather: (token: TimeStampToken) => withRetries(() => gather(token), notShown),
     knowsSigner: (token: TimeStampToken) => Promise.resolve(holders.known(token).length > 0),
     expect: (tokens: readonly TimeStampToken[]) => holders.expect(tokens),
     fetch: (token: TimeStampToken) =>
@@ -113,7 +114,7 @@ export function logJudge<Device>(
         },
         () => ({ files: [] }),
       ),
-  });
+  };
 }
 
 async function listsAmong(
@@ -170,4 +171,6 @@ function sourceCache(): (source: EvidenceSource) => EvidenceSource {
   };
 }
 
-const notShown = (reasons: readonly Reason[]): Verdict => bareVerdict('notShown', reasons);
+const notShown = (reasons: readonly Reason[]): EvidenceFacts => ({
+  outcomes: [bareOutcome('notShown', reasons)],
+});

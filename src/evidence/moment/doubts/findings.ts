@@ -2,13 +2,19 @@
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import { DAY, type TaiNs } from '#base/time/types.js';
-import type { BundleTrust } from '../certificate/bundle.js';
-import type { TimeAuditStatement } from '../certificate/statement.js';
-import type { Closing } from '../doubts/closing.js';
-import { isSameDoubt } from '../doubts/known-doubts.js';
-import { doubtsAbout, isAboutKey, liftedDoubtsAbout, type Doubt, type DoubtQuery } from '../doubts/doubt.js';
-import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../doubts/file.js';
-import { mergeDoubts, type Contradiction, type MergedDoubts } from '../doubts/histories.js';
+import type { BundleTrust } from '../../certificate/bundle.js';
+import type { TimeAuditStatement } from '../../certificate/statement.js';
+import type { Closing } from '../../doubts/closing.js';
+import { isSameDoubt } from '../../doubts/known-doubts.js';
+import {
+  doubtsAbout,
+  isAboutKey,
+  liftedDoubtsAbout,
+  type Doubt,
+  type DoubtQuery,
+} from '../../doubts/doubt.js';
+import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../../doubts/file.js';
+import { mergeDoubts, type Contradiction, type MergedDoubts } from '../../doubts/histories.js';
 
 /** With a list of doubts that is older at the reader's present time, a yes is only provisional, unless the list is final. */
 export const MAX_DOUBTS_AGE = 7n * DAY;

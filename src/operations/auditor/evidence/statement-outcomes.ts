@@ -1,7 +1,7 @@
-/** Judges tokens by the coverage statements in a cluster's log. A day's statement takes two gRPC calls, whereas a bracket takes five for each token. */
+/** Finds the outcomes of tokens by the coverage statements in a cluster's log. A day's statement takes two gRPC calls, whereas a bracket takes five for each token. */
 
-import { isYes } from '#evidence/answer/answer.js';
-import type { Verdict } from '#evidence/answer/token-verdict.js';
+import { isYes } from '#evidence/moment/rules/answer.js';
+import type { SourceOutcome } from '#evidence/answer/outcome.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile, type VerifiedEvidence } from '#evidence/coverage/file.js';
 import { judgeByCoverage } from '#evidence/coverage/judge.js';
@@ -31,16 +31,16 @@ const MAX_CACHED_DAYS = 4_096;
 const ROOTS_PER_CALL = 32;
 
 /**
- * The judge gives a final yes or null, because a statement cannot tell why a token is not covered, or when its clock was how far off.
+ * The finder gives a final yes or null, because a statement cannot tell why a token is not covered, or when its clock was how far off.
  * @param logOf the log that expects the tokens of a device
  */
-export function statementJudge(
+export function statementOutcomeFinder(
   log: Log,
   fetchDoubts: EvidenceParts['fetchDoubts'],
   logOf: (device: string) => Promise<Log | null>,
   trust: BundleTrust,
   verifier: SignatureVerifier,
-): (device: string, token: TimeStampToken) => Promise<Verdict | null> {
+): (device: string, token: TimeStampToken) => Promise<SourceOutcome | null> {
   const rootOf = rootFinder(log);
   const unitLists = memoize(() => unitListsIn(log));
   const fetchDay = async (device: string, day: number): Promise<VerifiedEvidence | null> => {
@@ -70,19 +70,19 @@ export function statementJudge(
     if (evidence === null) return null;
     const lists: VerifiedTokenLists[] = [];
     // The doubts were fetched in this run, so their age is not judged by this machine's clock.
-    const judge = (): Verdict | null =>
+    const judge = (): SourceOutcome | null =>
       judgeByCoverage(evidence, token, { lists, verifier, cluster: trust.clusterId });
     const mayBeRecorded = [...evidence.statements.values()].some(hasRecordingUnit);
-    let verdict = mayBeRecorded ? null : judge();
+    let outcome = mayBeRecorded ? null : judge();
     for (const member of mayBeRecorded ? evidence.doubts : []) {
       const file = await listsOf((await logOf(member.device)) ?? log, member.device, token);
       if (file !== null) lists.push(file);
-      verdict = judge();
-      if (verdict?.missingLists === undefined) break;
+      outcome = judge();
+      if (outcome?.missingLists === undefined) break;
     }
-    if (verdict === null || verdict.isAccuracyDisproved || hasReason(verdict.reasons, 'ACCURACY_UNCHECKED'))
+    if (outcome === null || outcome.isAccuracyDisproved || hasReason(outcome.reasons, 'ACCURACY_UNCHECKED'))
       return null;
-    return isYes(verdict.answer) ? verdict : null;
+    return isYes(outcome.answer) ? outcome : null;
   };
 }
 
@@ -93,7 +93,7 @@ function rootFinder(log: Log): (day: number) => Promise<CoverageRoot | null> {
     const end = await log.size();
     for (let start = await log.firstAt(dueAt(day), end); start < end;) {
       const search = { filter: { type: 'coverageRoot' }, start, end, limit: ROOTS_PER_CALL };
-      // Without a root the judge gives no verdict, and a bracket answers instead.
+      // Without a root the finder gives no outcome, and a bracket answers instead.
       const records = await findRecords(log, search).catch(nullIfCatchingUp);
       const found = (records ?? []).map(({ index, leaf }) => ({
         index,

@@ -13,7 +13,7 @@ import {
 } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { daysFromCivil, formatUtc, nextMonthPosix } from '#base/time/utc-label.js';
-import type { TimeAuditStatement } from '../certificate/statement.js';
+import type { TimeAuditStatement } from '../../certificate/statement.js';
 
 /** A moment that was given in UTC. */
 export interface UtcMoment {

@@ -1,8 +1,8 @@
 /** Finds the reports that the key of a time-stamping unit was stolen. */
 
 import type { TaiNs } from '#base/time/types.js';
-import { isAboutKey, isWithdrawn, type Doubt } from '../doubts/doubt.js';
-import type { VerifiedDoubts } from '../doubts/file.js';
+import { isAboutKey, isWithdrawn, type Doubt } from '../../doubts/doubt.js';
+import type { VerifiedDoubts } from '../../doubts/file.js';
 
 /** A report in force that a unit's key was stolen. */
 export interface Theft {

@@ -1,24 +1,12 @@
 /**
- * Adjusts the TAAs' answer about a token by X.509 certificates, CRLs and OCSP responses. The TAAs' evidence
- * gives a token the same answer in all documents, but such data inside a document counts only for that
- * document. So this step runs afterwards, for each document. It gathers the data, lets `StampValidator` find
- * the facts, and leaves the decision to ./verdicts.ts.
- *
- * Invariant: the step takes a Yes away only by a revocation that the unit's own CA has signed, or that the
- * reader has named. The step never gives a Yes, and gives Valid (the TSA's certificate is good, but no audit
- * vouches for its clock) only if no TAA's evidence concerns the token.
+ * Gathers the X.509 certificates, CRLs and OCSP responses for the stamps of one document, and lets
+ * `StampValidator` find the facts. Such data inside a document counts only for that document.
  */
 
 import { remembering } from '#base/caches/remember.js';
 import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
-import { builtinLeapTable } from '#base/time/leap-table.js';
-import { isYes } from '#evidence/answer/answer.js';
-import { doubtReasons } from '#evidence/answer/doubt-reasons.js';
-import { chooseNextStep } from '#evidence/answer/next-step.js';
-import type { TokenFacts } from '#evidence/answer/token-facts.js';
-import type { Verdict } from '#evidence/answer/token-verdict.js';
-import { hasReason } from '#evidence/reasons/reason.js';
+import type { Theft } from '#evidence/moment/doubts/theft.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { decodedText } from '#evidence/token/envelope.js';
 import type { ForeignCertificate } from '#evidence/validity/certificate.js';
@@ -37,14 +25,18 @@ import {
   type RevocationList,
   type ValidationData,
 } from '#evidence/validity/validation-data.js';
-import type { RevocationSource } from '../../fetching/revocation-source.js';
+import type { RevocationSource } from '#evidence/validity/revocation-source.js';
 import type { TaaEvidence } from '../combine-taas.js';
-import type { ClockVerdict } from '../stamp-row.js';
-import { isStamp, type Found, type StampFinding } from '../stamp.js';
+import type { Found } from '../stamp.js';
 import type { Origin } from './claims.js';
-import { covers, type Stamp } from './covering.js';
-import { RevocationFetcher, type FetchFailure } from './fetching.js';
-import { describeSigner, judgeAudited, judgeUnaudited, type Circumstances, type Cover } from './verdicts.js';
+import { RevocationFetcher } from './fetching.js';
+import {
+  isUnknownToTaas,
+  type AskedToken,
+  type CertificateFacts,
+  type Circumstances,
+  type WhyUnfetched,
+} from './stamp-facts.js';
 
 /** What the reader has given for the certificates of TSAs. */
 export interface CertificateOptions {
@@ -71,10 +63,8 @@ export interface CertificateContext extends CertificateOptions {
   readonly isUnheard: (token: TimeStampToken) => boolean;
 }
 
-export interface Clocked {
-  readonly finding: StampFinding;
-  readonly clock: ClockVerdict | null;
-}
+/** The stamps of one document whose tokens were asked about. */
+export type AskedStamps<Stamp> = ReadonlyMap<Stamp & { readonly token: TimeStampToken }, AskedToken>;
 
 /** What has been gathered for the stamps of one document. */
 interface Gathered extends Pick<Circumstances, 'failures' | 'originOf' | 'isIssuerKnown'> {
@@ -92,7 +82,7 @@ const MAX_REMEMBERED_VALIDATORS = 16;
 /** The items inside one document. That is 25 for each of the most signatures that a document may have. */
 const MAX_CARRIED = 5_000;
 
-export class CertificateJudge {
+export class CertificateGatherer {
   readonly #context: CertificateContext;
   readonly #roots: readonly ForeignCertificate[];
   readonly #named: ValidationData;
@@ -117,46 +107,44 @@ export class CertificateJudge {
   }
 
   /**
-   * @param signatures those without a stamp, which may carry data too
+   * @param carriers the stamps and signatures whose certificates and CRLs count
    * @param document the name of the document, which tells the loose files around it
-   * @returns the same findings, in their order
+   * @returns the facts of each stamp to which certificates can matter
    */
-  async judge(
-    clocked: readonly Clocked[],
-    signatures: readonly Found[],
+  async gather<Stamp>(
+    stamps: AskedStamps<Stamp>,
+    carriers: readonly Found[],
     document: string,
-  ): Promise<readonly Clocked[]> {
-    const clocks = new Map<Stamp, ClockVerdict>();
-    for (const { finding, clock } of clocked)
-      if (clock !== null && isStamp(finding)) clocks.set(finding, clock);
-    const carried = readCarried([...clocked.map(({ finding }) => finding), ...signatures]);
-    const { roots, loose } = this.#context;
+  ): Promise<ReadonlyMap<Stamp, CertificateFacts>> {
+    const facts = new Map<Stamp, CertificateFacts>();
+    const carried = readCarried(carriers);
+    const { roots, loose, now } = this.#context;
     const mayRevoke = this.#fetcher !== null || [this.#named, loose.data, carried].some(hasRevocationData);
-    if (roots === undefined && !mayRevoke) return clocked;
-    const gathered = await this.#gather(clocks, carried, document);
-    const judged = new Map<StampFinding, ClockVerdict>();
-    // Only stamps that are judged already can cover another, so no two stamps vouch for each other.
-    const newestFirst = [...clocks].reverse().sort(([a], [b]) => Number(b.time - a.time));
-    for (const [stamp, clock] of newestFirst) {
-      const covering = newestFirst.flatMap(([later]) =>
-        covers(later, stamp) ? asCover(later, judged.get(later)) : [],
-      );
-      judged.set(stamp, await this.#judgeStamp(stamp.token, clock, covering.reverse(), gathered));
+    if (roots === undefined && !mayRevoke) return facts;
+    const { validator, ...gathered } = await this.#fetch(stamps, carried, document);
+    for (const [stamp, asked] of stamps) {
+      const { token } = stamp;
+      const circumstances = { ...gathered, signedAt: token.seconds, now };
+      const registered = registeredFor(asked);
+      if (registered !== null) {
+        const certificates = validator.examineKey(registered, token.seconds);
+        facts.set(stamp, { ...circumstances, is: 'registered', certificates });
+      } else if (this.#isLeftToRoots(token, asked)) {
+        const examined = validator.examine(token);
+        const theft = await this.#findTheft(examined);
+        facts.set(stamp, { ...circumstances, is: 'unaudited', stamp: examined, theft });
+      }
     }
-    return clocked.map(({ finding, clock }) => ({ finding, clock: judged.get(finding) ?? clock }));
+    return facts;
   }
 
-  async #gather(
-    clocks: ReadonlyMap<Stamp, ClockVerdict>,
-    carried: ValidationData,
-    document: string,
-  ): Promise<Gathered> {
+  async #fetch(stamps: AskedStamps<unknown>, carried: ValidationData, document: string): Promise<Gathered> {
     const atHand = this.#validatorWith(carried);
     const fetched = new Set<ValidationData>();
-    const failures = new Map<string, FetchFailure>();
+    const failures = new Map<string, WhyUnfetched>();
     if (this.#fetcher !== null)
-      for (const [{ token }, clock] of clocks)
-        for (const { certificate, hasPath } of this.#certificatesToAsk(token, clock, atHand)) {
+      for (const [{ token }, asked] of stamps)
+        for (const { certificate, hasPath } of this.#certificatesToAsk(token, asked, atHand)) {
           const { data, failure } = await this.#fetcher.fetchFor(certificate, hasPath, atHand);
           fetched.add(data);
           if (failure !== null) failures.set(certificate.id, failure);
@@ -179,14 +167,10 @@ export class CertificateJudge {
    * Only certificates that a TAA has registered, or that have a valid path to the reader's roots. With any
    * other address, a sender could track the reader, or use him to reach other hosts.
    */
-  #certificatesToAsk(
-    token: TimeStampToken,
-    clock: ClockVerdict,
-    validator: StampValidator,
-  ): readonly Asked[] {
-    if (isOfRegisteredKey(clock))
-      return validator.examineKey(registeredIn(clock), token.seconds).filter(mayRevokeKey);
-    if (!this.#isLeftToRoots(token, clock)) return [];
+  #certificatesToAsk(token: TimeStampToken, asked: AskedToken, validator: StampValidator): readonly Asked[] {
+    const registered = registeredFor(asked);
+    if (registered !== null) return validator.examineKey(registered, token.seconds).filter(mayRevokeKey);
+    if (!this.#isLeftToRoots(token, asked)) return [];
     // All paths, because a compromise on another path counts.
     const listed = validator
       .examine(token)
@@ -194,32 +178,16 @@ export class CertificateJudge {
     return distinct(listed).map((certificate) => ({ certificate, hasPath: true }));
   }
 
-  #isLeftToRoots(token: TimeStampToken, clock: ClockVerdict): boolean {
+  #isLeftToRoots(token: TimeStampToken, asked: AskedToken): boolean {
     const { roots, isUnheard } = this.#context;
-    return roots !== undefined && isUnknownToTaas(clock) && !isUnheard(token);
+    return roots !== undefined && isUnknownToTaas(asked) && !isUnheard(token);
   }
 
-  async #judgeStamp(
-    token: TimeStampToken,
-    clock: ClockVerdict,
-    covering: readonly Cover[],
-    { validator, ...gathered }: Gathered,
-  ): Promise<ClockVerdict> {
-    const circumstances = { ...gathered, signedAt: token.seconds, now: this.#context.now, covers: covering };
-    if (isOfRegisteredKey(clock))
-      return judgeAudited(clock, validator.examineKey(registeredIn(clock), token.seconds), circumstances);
-    if (!this.#isLeftToRoots(token, clock)) return clock;
-    const facts = validator.examine(token);
-    return (await this.#findTheft(facts)) ?? judgeUnaudited(facts, circumstances);
-  }
-
-  async #findTheft({ signers, paths }: StampFacts): Promise<ClockVerdict | null> {
+  async #findTheft({ signers }: StampFacts): Promise<Theft | null> {
     for (const taa of this.#context.taas)
       for (const signer of signers) {
         const theft = await taa.theftOf(sha256(signer.spki));
-        if (theft === null) continue;
-        const reasons = doubtReasons(theft.doubt, builtinLeapTable);
-        return { ...describeSigner(paths[0]?.path[0]), answer: 'inDoubt', reasons, isOfUnknownTsa: true };
+        if (theft !== null) return theft;
       }
     return null;
   }
@@ -235,22 +203,8 @@ function readCarried(found: readonly Found[]): ValidationData {
   return joinData(readValidationData([...inTokens, ...[...around].flat()].slice(0, MAX_CARRIED)));
 }
 
-function asCover({ token }: Stamp, clock: ClockVerdict | undefined): readonly Cover[] {
-  if (clock === undefined || !(isYes(clock.answer) || clock.answer === 'valid')) return [];
-  return [{ at: token.seconds, validUntil: clock.validUntil ?? null }];
+/** The certificates that the TAAs have registered for the token's key; null if there are none. */
+function registeredFor({ isSignerKnown, ofTaas }: AskedToken): readonly ForeignCertificate[] | null {
+  const registered = ofTaas?.facts?.certificates ?? [];
+  return isSignerKnown && registered.length > 0 ? readValidationData(registered).certificates : null;
 }
-
-type Audited = Verdict & { readonly facts: TokenFacts };
-
-/** Only the verdict of a TAA has facts. */
-const isOfRegisteredKey = (clock: ClockVerdict): clock is Audited =>
-  (clock.facts?.certificates.length ?? 0) > 0;
-
-const registeredIn = ({ facts }: Audited): readonly ForeignCertificate[] =>
-  readValidationData(facts.certificates).certificates;
-
-/** Evidence about another TSA says nothing. The advice to get newer evidence of this TSA does, and so does a unit that its TSA no longer has. */
-const isUnknownToTaas = (clock: ClockVerdict): boolean =>
-  clock.answer === 'noEvidence' &&
-  hasReason(clock.reasons, 'NO_EVIDENCE') &&
-  chooseNextStep(clock) === 'askForProof';

@@ -1,13 +1,13 @@
-/** The types of the answer about a moment or an audit certificate, and of its parts, such as the clock. ../moment/rules/device.ts combines the parts. */
+/** The types of the answer about a moment or an audit certificate, and of its parts, such as the clock. ./device.ts combines the parts. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import type { Age } from '../age/overdue.js';
-import type { MomentParts } from '../moment/index.js';
-import type { Decision, DeviceFacts } from '../moment/rules/device.js';
-import { deviceRules } from '../moment/rules/index.js';
-import { applyRules } from '../moment/rules/rule.js';
-import type { Findings } from './findings.js';
+import type { Age } from '../../age/overdue.js';
+import type { MomentParts } from '../index.js';
+import type { Decision, DeviceFacts } from './device.js';
+import { deviceRules } from './index.js';
+import { applyRules } from './rule.js';
+import type { Findings } from '../doubts/findings.js';
 
 /** Whether a certificate or a moment can be relied on. `describeCertificate` and `describeMoment` put it into words. */
 export type Answer =
@@ -41,6 +41,20 @@ export const isYes = (answer: string): boolean =>
 
 /** A Yes, or an answer that can become one. */
 export const isCovered = (answer: string): boolean => isYes(answer) || answer === 'provisional';
+
+/** Of several devices that may each have made the token. A No comes last, because it says nothing against a token of another device. */
+const ofDevices: readonly Answer[] = [
+  'altered',
+  'yes',
+  'yesWithoutInterlock',
+  'provisional',
+  'inDoubt',
+  'notShown',
+  'no',
+];
+
+export const decidingDeviceFirst = (a: Answer, b: Answer): number =>
+  ofDevices.indexOf(a) - ofDevices.indexOf(b);
 
 /** Why an answer is provisional. */
 export type Missing =

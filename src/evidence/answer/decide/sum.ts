@@ -1,5 +1,5 @@
 /**
- * Combines the facts that several sources of evidence prove about a token (./token-facts.ts), and derives the answer from the result. The combined facts
+ * Combines the facts that several sources of evidence prove about a token (../token-facts.ts), and derives the answer from the result. The combined facts
  * have the same type as the facts of one source. So one function first combines the sources of each TAA, and then the results of the TAAs.
  *
  * Whoever sends files chooses which devices, dates and records the files cover. So every source counts, and none replaces another. Invariant:
@@ -8,20 +8,22 @@
  */
 
 import { max } from '#base/time/arithmetic.js';
-import { overdueLast } from '../age/overdue.js';
-import { distinctReasons, hasReason } from '../reasons/reason.js';
-import { isCovered } from './answer.js';
-import { gravestFirst, leastGraveFirst } from './rankings.js';
-import { noFacts, objectionKinds, type Objection, type Service, type TokenFacts } from './token-facts.js';
-import { isUnrelated, withReasons, type Verdict } from './token-verdict.js';
+import { overdueLast } from '../../age/overdue.js';
+import { isCovered } from '../../moment/rules/answer.js';
+import { isUnrelated } from '../outcome.js';
+import { gravestFirst, leastGraveFirst } from '../rankings.js';
+import { noFacts, objectionKinds, type Objection, type Service, type TokenFacts } from '../token-facts.js';
+import type { TokenVerdict } from '../token-verdict.js';
 
 export interface Source {
   /** What this source alone would answer, with its facts. The source that decides lends the answer its words. */
-  readonly verdict: Verdict;
+  readonly verdict: TokenVerdict;
 }
 
 export interface Sum<S extends Source> extends Source {
   readonly decidedBy: S;
+  /** The objection that outweighs the answer of another TAA, if one does. */
+  readonly objection: Objection | undefined;
 }
 
 /** An objection, and the source that has raised it. */
@@ -33,17 +35,14 @@ interface Raised<S extends Source = Source> extends Objection {
  * @param sources of two that are equally good, the earlier one lends its words
  * @returns null without a source
  */
-export function answerFromFacts<S extends Source>(sources: readonly S[]): Sum<S> | null {
+export function addUp<S extends Source>(sources: readonly S[]): Sum<S> | null {
   const inForce = objectionsInForce(sources);
   const forged = sources.find(({ verdict }) => verdict.answer === 'altered');
   const objection = forged ? undefined : gravestOf(inForce.filter((one) => counts(one, sources)));
   const decidedBy = forged ?? objection?.by ?? bestCover(sources) ?? bestExplanation(sources);
   if (decidedBy === undefined) return null;
-  // Beside another TAA, the reader must learn why this objection outweighs that TAA's answer.
-  const named = objection === undefined || isOfOneTaa(sources) ? [] : objection.reasons;
-  const reasons = distinctReasons([...named, ...decidedBy.verdict.reasons]);
-  const verdict = { ...decidedBy.verdict, reasons, facts: addUp(sources, inForce) };
-  return { decidedBy, verdict: withRemarks(verdict, sources) };
+  const verdict = withKnowledgeOfAll({ ...decidedBy.verdict, facts: addFacts(sources, inForce) }, sources);
+  return { decidedBy, verdict, objection: isOfOneTaa(sources) ? undefined : objection };
 }
 
 const factsOf = ({ verdict }: Source): TokenFacts => verdict.facts ?? noFacts;
@@ -63,7 +62,7 @@ function knowsMore(one: Source, other: Source): boolean {
 
 /**
  * The proofs that end an objection. docs/reference/formats.md, "What ends an objection", has the same list. Evidence that merely knows less
- * is on no such list. A withdrawal ends a doubt before any source raises it (../doubts/histories.ts), and a proven No never ends.
+ * is on no such list. A withdrawal ends a doubt before any source raises it (../../doubts/histories.ts), and a proven No never ends.
  */
 export const endings = [recordOfToken, auditsOfToken, newerDoubts] as const;
 
@@ -94,7 +93,7 @@ function auditsOfToken({ kind, counts, by }: Raised, sources: readonly Source[])
 
 /**
  * The TAA that has reported a theft covers the token with newer doubts of the same history, which would list the theft unless it was
- * withdrawn. A source meets every report of another history itself (../moment/cases/key-holder.ts), and then covers nothing.
+ * withdrawn. A source meets every report of another history itself (../../moment/cases/key-holder.ts), and then covers nothing.
  *
  * Example: an old doubts file of a former host reports the key stolen, and today's evidence file of the present host gives Yes.
  */
@@ -170,7 +169,7 @@ function bestExplanation<S extends Source>(sources: readonly S[]): S | undefined
     )[0];
 }
 
-function addUp(sources: readonly Source[], inForce: readonly Raised[]): TokenFacts {
+function addFacts(sources: readonly Source[], inForce: readonly Raised[]): TokenFacts {
   const all = sources.map(factsOf);
   const dates = all.flatMap(({ doubtsAsOf }) => doubtsAsOf ?? []);
   return {
@@ -186,21 +185,16 @@ function addUp(sources: readonly Source[], inForce: readonly Raised[]): TokenFac
   };
 }
 
-/** What any source knows beside the answer: a theft, the lists that could show a record, and an accuracy that only brackets can disprove. */
-function withRemarks(verdict: Verdict, sources: readonly Source[]): Verdict {
+/** What any source knows beside the answer: a theft, and the lists that could show a record. */
+function withKnowledgeOfAll(verdict: TokenVerdict, sources: readonly Source[]): TokenVerdict {
   const verdicts = sources.map((source) => source.verdict);
   // A token without a record is covered only if the report has ended.
   const hasTheftEnded = isCovered(verdict.answer) && verdict.facts?.isRecorded !== true;
   const [theftReportedAt] = hasTheftEnded ? [] : verdicts.flatMap((one) => one.theftReportedAt ?? []);
   const missingLists = [...new Set(verdicts.flatMap((one) => one.missingLists ?? []))];
-  const told = {
+  return {
     ...(theftReportedAt !== undefined && { theftReportedAt }),
     ...verdict,
     ...(missingLists.length > 0 && verdict.facts?.isRecorded !== true && { missingLists }),
   };
-  const isDisproved = verdicts.some(
-    ({ taa, reasons }) => taa === verdict.taa && hasReason(reasons, 'ACCURACY_DISPROVED'),
-  );
-  if (!isDisproved || verdict.basis === undefined) return told;
-  return { ...withReasons(told, [{ code: 'ACCURACY_DISPROVED' }]), isAccuracyDisproved: true };
 }

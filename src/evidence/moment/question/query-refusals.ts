@@ -1,6 +1,6 @@
 /** The errors for a question that no evidence could answer, such as one about an unreadable token. Each has a text in English and Japanese. */
 
-import { tokenFaults, type TokenFault } from '../token/faults.js';
+import { tokenFaults, type TokenFault } from '../../token/faults.js';
 
 /** The question cannot be answered, whatever the evidence. */
 export interface MomentQueryRefusal {

@@ -1,8 +1,6 @@
 /** Puts what is found about the certificate of a TSA into reasons: the true cause, and a step that can work. */
 
 import type { PosixSeconds } from '#base/calendar.js';
-import { taiFromDate } from '#base/time/leap-table.js';
-import type { TaiNs } from '#base/time/types.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import {
   bestAddress,
@@ -15,10 +13,31 @@ import type { PathFault } from '#evidence/validity/path.js';
 import type { Link } from '#evidence/validity/stamp.js';
 import type { RevokedCertificate } from '#evidence/validity/stamp-validity.js';
 import { isCompromise, isHold } from '#evidence/validity/status.js';
-import { addIssuerOf } from './claims.js';
-import type { FetchFailure } from './fetching.js';
+import type { Suspicion } from './claims.js';
+import { taiOf } from './decide-stamp.js';
+import type { WhyUnfetched } from './stamp-facts.js';
 
-export const taiOf = (seconds: PosixSeconds): TaiNs => taiFromDate(1000 * seconds);
+const addIssuerOf = ({ issuerName, issuerAddresses }: ForeignCertificate): Reason => ({
+  code: 'CHECK_WITH_CA_FILES',
+  issuer: issuerName.label,
+  address: bestAddress(issuerAddresses),
+});
+
+/** The cause, and then the advice. */
+export function explainSuspicion({
+  claim: { certificate, list },
+  isIssuerKnown,
+}: Suspicion): readonly Reason[] {
+  const signer = certificate.subjectName.label;
+  const issuer = certificate.issuerName.label;
+  const algorithm = list.unjudgedScheme;
+  if (algorithm === null && !isIssuerKnown)
+    return [{ code: 'CA_CERTIFICATE_MISSING', signer }, addIssuerOf(certificate)];
+  return [
+    { code: 'LIST_NOT_VERIFIABLE', signer, issuer, algorithm },
+    { code: 'ASK_CA', issuer },
+  ];
+}
 
 export function explainRevocation(revoked: RevokedCertificate, isOfTsa: boolean): readonly Reason[] {
   const values = { at: taiOf(revoked.at), revocation: revoked.reason };
@@ -49,7 +68,7 @@ export function explainFault(found: PathFault): Reason {
 }
 
 /** The cause, and then the advice. */
-export function explainFailure(certificate: ForeignCertificate, failure: FetchFailure): readonly Reason[] {
+export function explainFailure(certificate: ForeignCertificate, failure: WhyUnfetched): readonly Reason[] {
   const signer = certificate.subjectName.label;
   const issuer = certificate.issuerName.label;
   const address = revocationAddress(certificate);

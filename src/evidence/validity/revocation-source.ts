@@ -1,8 +1,8 @@
 /** What a caller supplies so that a check of documents can fetch from the addresses in certificates. */
 
-import { MAX_CRL_BYTES } from '#evidence/validity/crl.js';
-import { MAX_RESPONSE_BYTES } from '#evidence/validity/ocsp.js';
-import type { ValidationData } from '#evidence/validity/validation-data.js';
+import { MAX_CRL_BYTES } from './crl.js';
+import { MAX_RESPONSE_BYTES } from './ocsp.js';
+import type { ValidationData } from './validation-data.js';
 
 /** What an address in a certificate leads to. */
 export type FetchedKind = keyof ValidationData;
