@@ -184,6 +184,7 @@ test.serial(
 
     tsa.tsa.audit();
     withSdk.write('genesis', tsa.genesis);
+    withSdk.write('roots.pem', encodePem('CERTIFICATE', outsideService.root));
     withSdk.write('invoice.pdf.proof', await tsa.proof());
     withSdk.write('audit.receipt', await receiptFromLog(tsa.tsa.log(), tsa.device, 1));
     withSdk.write('audit.doubts', await tsa.tsa.doubtsFile());
