@@ -25,6 +25,7 @@ import { FolderStamps, hasNoStamp, type FileWithStamps, type FindOptions } from 
 import type { Folder } from './folder.js';
 import { formatByName } from './hashed.js';
 import { StampJudge, type JudgeOptions } from './judging.js';
+import { MAX_SIGNATURES } from './limits.js';
 import { lookAhead } from './look-ahead.js';
 import type { Link } from './matching/detached.js';
 import { matchFolder, type Matches } from './matching/matches.js';
@@ -157,8 +158,8 @@ class FolderCheck {
   }
 
   /** Whether all stamps of the document were compared, and the evidence knows their TSAs. Only a slow judge says so. */
-  async #areKnown({ file, findings, links }: FileWithStamps): Promise<boolean> {
-    if (links.length < (this.#matches.links.get(file)?.length ?? 0)) return false;
+  async #areKnown({ findings, links }: FileWithStamps): Promise<boolean> {
+    if (links.length >= MAX_SIGNATURES) return false;
     for (const { token } of findings.filter(isStamp))
       if ((await this.#knowsSigner?.(token)) !== true) return false;
     return true;

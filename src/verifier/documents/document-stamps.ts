@@ -92,6 +92,8 @@ export async function findStampsOfDocument(
       const isMoot = (finding: StampFinding): boolean =>
         outer.some(isStamp) ? lacksOnlyStamp(finding) : isUnopened(finding) && inner.length > 1;
       const bare = (await checkLinks(bareLinks, { file, source, digests })).flatMap(asBareSignature);
+      // A signer without a stamp warns only from beside the document, like a signature without any stamp.
+      const isBeside = ({ link }: Found): boolean => link?.isOwn === true && link.document === file;
       const signedEnds = inside.filter(isOfSignature).map(({ revisionEnd = source.size }) => revisionEnd);
       const compareAfter = revisionComparer(source, new Set(signedEnds));
       const compare: typeof compareAfter = (end) =>
@@ -100,7 +102,7 @@ export async function findStampsOfDocument(
       const stamps = await withLaterRevisions([...outer, ...inner.filter((one) => !isMoot(one))], compare);
       const findings = stamps.map((one) => underName(one, file.name));
       const signatures = await withLaterRevisions(
-        [...beside, ...inside, ...bare].filter(isBareSignature),
+        [...beside.filter(isBeside), ...inside, ...bare].filter(isBareSignature),
         compare,
       );
       return {

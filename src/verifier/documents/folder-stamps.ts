@@ -105,11 +105,12 @@ export class FolderStamps {
     return hasLine ? null : this.#compare(stampFile, [], { isSearched: true });
   }
 
-  /** A copy without a stamp file is compared with a stamp file of its original, which is nearly always the one that counts. */
+  /** A copy without a matching stamp file is compared with a stamp file of its original, which is nearly always the one that counts. */
   #firstLinksOf(file: DocumentFile): readonly Link[] {
-    const { links, groups } = this.#matches;
-    const ofCopies = groups.get(file)?.find(({ length }) => length > 0);
-    return links.get(file)?.slice(0, MAX_SIGNATURES) ?? ofCopies?.slice(0, 1) ?? [];
+    const links = this.#matches.links.get(file) ?? [];
+    if (links.some(({ hashed }) => hashed !== null)) return links.slice(0, MAX_SIGNATURES);
+    const ofCopies = this.#matches.groups.get(file)?.find(({ length }) => length > 0) ?? [];
+    return [...ofCopies.slice(0, 1), ...links].slice(0, MAX_SIGNATURES);
   }
 
   async #compare(

@@ -70,11 +70,18 @@ export const parentOf = (folder: string): string => folderOf(folder.slice(0, -1)
 export const baseName = (name: string): string => name.slice(folderOf(name).length);
 export const withoutExtension = (name: string): string => name.replace(/\.[^./\\]*$/, '');
 
-/** In lower case; null if there is none, as in `Invoice 2026.04`. Windows drops the dots and spaces at the end of a name. */
+/**
+ * In lower case; null if there is none, as in `Invoice 2026.04`. Windows drops the dots and spaces at the end of
+ * a name, and `records.zip.001` is the first volume of a ZIP file.
+ */
 export function endingOf(name: string): string | null {
   const parts = baseName(name).split('.').slice(1);
-  const ending = parts.map((part) => part.trim()).findLast((part) => part !== '') ?? '';
-  return /\p{L}/u.test(ending) ? ending.toLowerCase() : null;
+  return (
+    parts
+      .findLast((part) => /\p{L}/u.test(part))
+      ?.trim()
+      .toLowerCase() ?? null
+  );
 }
 
 /** What remains of the name of a stamp file without its extension, if it is named after this file. */
@@ -90,9 +97,15 @@ export function foldersAround(name: string): readonly string[] {
 /** Copies between systems change the case of names, and macOS decomposes their kana. */
 const folded = (name: string): string => name.normalize('NFC').toLowerCase();
 
+const NUMBER = / ?\(\d+\)/g;
+
 /** Browsers and file managers tell files of one name apart as `invoice (1).txt` or `invoice(1).txt`. */
 export const unnumberedPath = (name: string): string =>
-  folderOf(name) + folded(baseName(name)).replace(/ ?\(\d+\)/g, '');
+  folderOf(name) + folded(baseName(name)).replace(NUMBER, '');
+
+/** `(1)` for both `invoice (1).txt` and `invoice.txt(1).tsr`. */
+export const numbersIn = (name: string): string =>
+  (baseName(name).match(NUMBER) ?? []).map((number) => number.trim()).join();
 
 export function addTo<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
   const list = lists.get(key);

@@ -93,9 +93,9 @@ function nameOf(entry: Entry): string {
 function hasOneName(entry: Entry, local: Pick<Entry, 'name' | 'extra'>): boolean {
   const names = [...namesOf(entry), ...namesOf(local)];
   const endings = new Set(names.map(asciiEndingOf));
-  return (
-    equalBytes(local.name, entry.name) && endings.size === 1 && !names.some((name) => name.includes('\0'))
-  );
+  // Programs unpack `a.html/.` as `a.html`, or invent a name.
+  const isMisleading = (name: string): boolean => /\0|\/[. ]+$/.test(name);
+  return equalBytes(local.name, entry.name) && endings.size === 1 && !names.some(isMisleading);
 }
 
 /** An unknown code page garbles other endings, and no program is registered for them. */

@@ -57,34 +57,40 @@ const bestFirst = ({ alone: a }: Candidate, { alone: b }: Candidate): number =>
   a.warnings.length - b.warnings.length ||
   Number((a.time ?? 0n) - (b.time ?? 0n));
 
-/** The candidate that `order` puts first, with its stamp file's renewals, or with the stamp file that it renews. */
-function firstWithRenewals(
+/** The candidate that `order` puts first, with the next that renews its stamp file or is renewed by it. */
+function firstWithRenewal(
   candidates: readonly Candidate[],
   order: (a: Candidate, b: Candidate) => number,
 ): readonly Candidate[] {
-  const [first] = candidates.toSorted(order);
+  const [first, ...rest] = candidates.toSorted(order);
   if (first === undefined) return [];
   const oldestOf = ({ link }: Candidate): DocumentFile => link.via ?? link.stampFile;
-  return [first, ...candidates.filter((one) => one !== first && oldestOf(one) === oldestOf(first))];
+  const isRelated = (one: Candidate): boolean =>
+    oldestOf(one) === oldestOf(first) && one.link !== first.link && warnsOnlyLike([first.alone], one);
+  return [first, ...rest.filter(isRelated).slice(0, 1)];
 }
 
+const warnsOnlyLike = (results: readonly JudgedDocument[], { alone }: Candidate): boolean =>
+  alone.warnings.every(({ code }) =>
+    results.some(({ warnings }) => warnings.some((one) => one.code === code)),
+  );
+
 const best = (candidates: readonly Candidate[]): readonly Candidate[] =>
-  firstWithRenewals(candidates.filter(isGoodCandidate), bestFirst);
+  firstWithRenewal(candidates.filter(isGoodCandidate), bestFirst);
 
 const gravest = (candidates: readonly Candidate[]): readonly Candidate[] =>
-  firstWithRenewals(candidates.filter(matches), (a, b) => gravestFirst(a.alone.answer, b.alone.answer));
+  firstWithRenewal(candidates.filter(matches), (a, b) => gravestFirst(a.alone.answer, b.alone.answer));
 
 /** The only ones of these candidates that rules 3 and 4 can choose for a copy. */
 export const lendable = (candidates: readonly Candidate[]): readonly Candidate[] =>
-  (candidates.some(isGoodCandidate) ? best(candidates) : gravest(candidates)).slice(0, MAX_SIGNATURES);
+  candidates.some(isGoodCandidate) ? best(candidates) : gravest(candidates);
 
 /** Rules 1 and 2. */
 function countWithoutCopies({ inside, linked }: Omit<Candidates, 'ofCopies'>) {
   const own = linked.filter((one) => one.link.isOwn && !isAltered(one));
   const ownResults = [...(inside === null ? [] : [inside]), ...own.map(({ alone }) => alone)];
-  const known = new Set(ownResults.flatMap(({ warnings }) => warnings.map(({ code }) => code)));
-  const addsNoWarning = ({ alone }: Candidate): boolean =>
-    alone.warnings.every(({ code }) => known.has(code));
+  const warning = ownResults.filter(({ warnings }) => warnings.length > 0);
+  const addsNoWarning = (one: Candidate): boolean => warnsOnlyLike(warning, one);
   const others = linked.filter((one) => !one.link.isOwn && isGoodCandidate(one) && addsNoWarning(one));
   const isSettled =
     ownResults.some(isGoodResult) ||
@@ -102,7 +108,7 @@ export function countStamps(candidates: Candidates): Counted {
   const { own, ownResults, others, isSettled, addsNoWarning } = countWithoutCopies(candidates);
   const all = [...linked, ...ofCopies];
   const improves = (one: Candidate): boolean =>
-    others.length === 0 || (isAcceptable(one.alone) && addsNoWarning(one));
+    (others.length === 0 && !isInStampedZip) || (isAcceptable(one.alone) && addsNoWarning(one));
   const borrowed = isSettled ? [] : best(all).filter(improves);
   const further = [...others, ...borrowed];
   const hasOwnStamp = isInStampedZip || ownResults.some(({ rows }) => rows.some(({ kind }) => kind !== null));

@@ -2,12 +2,15 @@
  * Finds a stamp file of a period that bears a document's name, in any folder, and does not match it. Whoever
  * edits a document and stamps it again chooses its new date, so the old stamp keeps the document in its period.
  *
- * Names repeat in honest folders too. So such a stamp file is ignored if a stamp file of the same name matches
- * the document, and lies nearer to one of the two than they lie to each other. For example,
- * `tokens/01/a.txt.tsr` shields `docs/01/a.txt` from `tokens/02/a.txt.tsr`, and `sender/a.txt.tsr` does not.
+ * Names repeat in honest folders too. So such a stamp file is ignored in two cases:
+ *
+ * - It matches another file of that name, which lies nearer to it than the document does.
+ * - A stamp file of the same name matches the document, and lies nearer to one of the two than they lie to each
+ *   other. For example, `tokens/01/a.txt.tsr` shields `docs/01/a.txt` from `tokens/02/a.txt.tsr`.
  */
 
 import type { TaiNs } from '#base/time/types.js';
+import type { Link } from '../matching/detached.js';
 import type { Matches } from '../matching/matches.js';
 import type { StampGroup } from '../matching/search.js';
 import { baseName, cached, foldersAround, stemsOf, unnumberedPath, withoutExtension } from '../names.js';
@@ -20,32 +23,52 @@ export interface NamedStamp {
 
 /** What the matching stamp files of one name occupy. */
 interface Places {
+  /** Distinguishes it in the keys of a cache. */
+  readonly id: number;
   /** Their paths, and all folders around them. */
   readonly paths: Set<string>;
   /** The same, but a packed stamp file reaches no further than its ZIP file, which anybody may have sent. */
   readonly reach: Set<string>;
 }
 
+type Containers = Matches['containers'];
+
 const stemOf = ({ name }: DocumentFile): string => unnumberedPath(withoutExtension(baseName(name)));
+
+/** A packed file says nothing about a stamp file outside its ZIP file, because anybody may have sent it. */
+const isMatchOfItsName = (
+  { stampFile, document, hashed, container }: Link,
+  containers: Containers,
+): boolean =>
+  hashed !== null &&
+  stemsOf(unnumberedPath(baseName(document.name))).has(stemOf(stampFile)) &&
+  [undefined, container].includes(containers.get(document));
 
 export class NamedStamps {
   /** By stem, then by each folder around the stamp file, and then by the entry of that folder that holds it. */
   readonly #stamps = new Map<string, Map<string, Map<string, NamedStamp>>>();
   readonly #places = new Map<StampGroup, Map<string, Places>>();
+  #placeCount = 0;
+  /** Thousands of identical files may have the same stamp files to go through. */
+  readonly #found = new Map<string, readonly NamedStamp[]>();
   readonly #groups: Matches['groups'];
 
-  constructor({ stampFiles, explained, groups }: Matches, isWithin: (time: TaiNs) => boolean) {
+  constructor({ stampFiles, explained, groups, containers }: Matches, isWithin: (time: TaiNs) => boolean) {
     this.#groups = groups;
-    for (const { file, times } of stampFiles.values()) {
+    for (const { file, times, links } of stampFiles.values()) {
       const at = times.find(isWithin);
       if (at === undefined || explained.has(file)) continue;
       const byFolder = cached(this.#stamps, stemOf(file), () => new Map<string, Map<string, NamedStamp>>());
+      const matched = links
+        .filter((link) => isMatchOfItsName(link, containers))
+        .map(({ document }) => document.name);
       let entry = file.name;
       for (const folder of foldersAround(file.name)) {
         cached(byFolder, folder, () => new Map<string, NamedStamp>()).set(entry, {
           stampFile: file.name,
           at,
         });
+        if (matched.some((name) => name.startsWith(folder))) break;
         entry = folder;
       }
     }
@@ -66,8 +89,9 @@ export class NamedStamps {
       (group) => this.#placesOf(group).get(stem) ?? [],
     );
     for (const folder of foldersAround(document.name)) {
-      for (const [entry, stamp] of byFolder.get(folder) ?? [])
-        if (!matching.some(({ paths }) => paths.has(entry))) return stamp;
+      const key = JSON.stringify([stem, folder, matching.map(({ id }) => id)]);
+      const [stamp] = cached(this.#found, key, () => firstUnshielded(byFolder.get(folder), matching));
+      if (stamp !== undefined) return stamp;
       if (matching.some(({ reach }) => reach.has(folder))) break;
     }
     return undefined;
@@ -78,6 +102,7 @@ export class NamedStamps {
       const byStem = new Map<string, Places>();
       for (const { stampFile, container } of group) {
         const { paths, reach } = cached(byStem, stemOf(stampFile), () => ({
+          id: this.#placeCount++,
           paths: new Set<string>(),
           reach: new Set<string>(),
         }));
@@ -89,4 +114,13 @@ export class NamedStamps {
       return byStem;
     });
   }
+}
+
+function firstUnshielded(
+  byEntry: ReadonlyMap<string, NamedStamp> | undefined,
+  matching: readonly Places[],
+): readonly NamedStamp[] {
+  for (const [entry, stamp] of byEntry ?? [])
+    if (!matching.some(({ paths }) => paths.has(entry))) return [stamp];
+  return [];
 }

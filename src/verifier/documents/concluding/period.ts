@@ -63,7 +63,8 @@ export function periodTieFinder(
   const timesOfFile = (file: DocumentFile): readonly TaiNs[] => {
     const links = (matches.links.get(file) ?? []).filter(({ hashed }) => hashed !== null);
     // Twelve monthly folders may hold the same report, each with its own token.
-    const hasItsToken = links.some((link) => link.isOwn || isExplained(link));
+    const isSent = ({ container }: Link): boolean => !file.name.startsWith(container?.name ?? '');
+    const hasItsToken = links.some((link) => link.isOwn || (isExplained(link) && !isSent(link)));
     const ofGroups = (matches.groups.get(file) ?? []).map(timesOfGroup);
     return [
       ...timesOf(links),

@@ -5,8 +5,8 @@ import type { HashName } from '#base/crypto.js';
 import { isAsked } from '../folder.js';
 import { MAX_NEIGHBOUR_BYTES } from '../limits.js';
 import { recall } from '../memory.js';
-import { WHOLE_FILE } from '../hashed.js';
-import { addTo, cached, isCadesName, isPdfName } from '../names.js';
+import { formatByName, WHOLE_FILE } from '../hashed.js';
+import { addTo, cached } from '../names.js';
 import { unlessUnreadable } from '../outcomes.js';
 import { partsOf, type Part } from './parts.js';
 import { Content, withOpenFile, withSource, type ByteSource, type DocumentFile } from '../source.js';
@@ -93,7 +93,7 @@ export class Digests {
     const index = new Map<string, DocumentFile[]>();
     let budget = MAX_NEIGHBOUR_BYTES;
     for (const file of files) {
-      if (scope === 'parts' && !isPdfName(file.name) && !isCadesName(file.name)) continue;
+      if (scope === 'parts' && formatByName(file.name) === 'other') continue;
       const cost = isAsked(file) ? 0 : await this.sizeOf(file);
       if (cost === undefined || cost > budget) continue;
       budget -= cost;

@@ -23,6 +23,7 @@ import {
   isSkippedName,
   isTokenName,
   mayBeStampName,
+  numbersIn,
 } from '../names.js';
 import type { DocumentFile } from '../source.js';
 import type { Link } from './detached.js';
@@ -32,7 +33,7 @@ import { preferring } from './nearest.js';
 import { StampSearch, type Match, type StampGroup } from './search.js';
 import { detachedAmong, type Detached } from './stamp-files.js';
 
-export interface Matches {
+export interface Matches extends Pick<Folder, 'containers'> {
   /** By document. */
   readonly links: ReadonlyMap<DocumentFile, readonly Link[]>;
   /** By document, the signatures beside it that have no stamp or cannot be read. They may show an edit. */
@@ -42,7 +43,7 @@ export interface Matches {
   /** For a file whose name a token bears that matches another file: a clause that says so. */
   readonly remarks: ReadonlyMap<DocumentFile, readonly Reason[]>;
   /** The token files and detached signatures. */
-  readonly stampFiles: ReadonlyMap<DocumentFile, Detached>;
+  readonly stampFiles: ReadonlyMap<DocumentFile, Detached & { readonly links: readonly Link[] }>;
   /** Those of them that match a file after which they are named. */
   readonly explained: ReadonlySet<DocumentFile>;
   /** So that no file is hashed twice. */
@@ -54,6 +55,8 @@ type OnProgress = (filesDone: number, fileCount: number) => void;
 
 /** Each stamp file that does not match costs a pass over the document, and one is enough to show an edit. */
 const MAX_LOOSE_LINKS = 16;
+/** Of tokens over tokens. That is a renewal every two years for thirty years. */
+const MAX_CHAIN = 16;
 
 /** Never throws, whatever the files hold. @param onProgress is called now and then, since this may read all files */
 export const matchFolder = (folder: Files, onProgress?: OnProgress): Promise<Matches> =>
@@ -101,6 +104,7 @@ class Matcher {
     for (const file of asked) if (!this.#stamps.has(file)) this.#linkUnreadable(file);
     await this.#search.findCopies(asked.filter((file) => !this.#stamps.has(file)));
     return {
+      containers: this.#folder.containers,
       links: this.#links,
       bareLinks: this.#bareLinks,
       groups: this.#search.groups,
@@ -123,7 +127,7 @@ class Matcher {
     const [other] = matches.map(({ document }) => document);
     for (const namesake of isExplained ? [] : namesakes.files) {
       const remarks: Reason[] = other ? [{ code: 'OTHER_FILE_MATCHES', file: other.name }] : [];
-      if (namesakes.fit === 'fullName' && !(await this.#search.numberedTwinOf(stamp, namesake)))
+      if (namesakes.fit === 'fullName' && !(await this.#hasOtherCause(stamp, namesake)))
         this.#link(stamp, namesake, { hashed: null, ...(other && { remarks }) });
     }
     // A file that nobody asked about gets a line only if the stamp file would otherwise have none.
@@ -136,12 +140,22 @@ class Matcher {
       this.#remarks.set(namesake, [{ code: 'STAMP_OF_OTHER_FILE', stampFile, file: other.name }]);
   }
 
-  /** Rule 3. For `a.tsr` beside `a.doc` and `a.pdf`, nothing says which of the two was edited. */
+  /** Whether the stamp file bears the name of this file for a reason other than an edit. */
+  async #hasOtherCause(stamp: Stamp, namesake: DocumentFile): Promise<boolean> {
+    if ((await this.#search.numberedTwinOf(stamp, namesake)) !== undefined) return true;
+    let oldest = stamp;
+    for (let length = 0; length < MAX_CHAIN; length++) oldest = this.#olderOf(oldest) ?? oldest;
+    return oldest !== stamp && (await this.#search.compare(oldest, namesake)) !== null;
+  }
+
+  /** Rule 3. For `a.tsr` beside `a.doc` and `a.pdf`, nothing says which of the two was edited. And `a (2).txt.tsr` may be for a file that is not here. */
   #linkToNamesake(stamp: Stamp): void {
     if (stamp.links.length > 0) return;
     let files: readonly DocumentFile[] = stamp.namesakes.files.filter(
       (file) =>
-        !this.#stamps.has(file) && ![isTokenName, isCadesName, isGenesisName].some((is) => is(file.name)),
+        (stamp.namesakes.fit !== 'loose' || numbersIn(file.name) === numbersIn(stamp.file.name)) &&
+        !this.#stamps.has(file) &&
+        ![isTokenName, isCadesName, isGenesisName].some((is) => is(file.name)),
     );
     files = preferring(files, (file) => !this.#search.stamped.has(file));
     files = preferring(files, isAsked);

@@ -39,7 +39,14 @@ import {
   withAnswer,
 } from './documents.js';
 import { appendRevision, stream, withAmountChanged, withStamp, withValidationData } from './pdf-updates.js';
-import { attribute, bareTokenOver, SIGNATURE_TIME_STAMP, signatureOver } from './signatures.js';
+import {
+  attribute,
+  bareTokenOver,
+  SIGNATURE_TIME_STAMP,
+  signatureOf,
+  signatureOver,
+  signerOver,
+} from './signatures.js';
 import { zipOf } from './zip.js';
 
 const validity = { notBefore: 1e9, notAfter: 2e9 };
@@ -82,6 +89,9 @@ const makers = {
   /** A detached signature, which has a stamp if a day is given. */
   signature: (bytes: Uint8Array, day?: number) =>
     signatureOver(bytes, day === undefined ? {} : stampedOn(day)),
+  /** A detached signature with a stamp, and a second signer who has signed other bytes. */
+  withSignerOf: (bytes: Uint8Array, other: Uint8Array, day: number) =>
+    signatureOf([signerOver(bytes, stampedOn(day)), signerOver(other)]),
   /** A CAdES file that holds the document. */
   signed: (bytes: Uint8Array, day: number) => signatureOver(bytes, { isAttached: true, ...stampedOn(day) }),
   signatureValue: (file: Uint8Array) => readSignerInfo(readSignedData(file).signers[0]).signature,

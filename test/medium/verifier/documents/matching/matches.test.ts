@@ -189,6 +189,29 @@ for (const [where, namesOf] of Object.entries(layouts))
     t.true((await countLooksAtNames(120)) < 4.2 * (await countLooksAtNames(30)));
   });
 
+test('the work for copies of a document and of its renewal grows with their number, and not with its square', async (t) => {
+  const renewal = tokenOver(token, 20);
+  const countOpenings = async (count: number): Promise<number> => {
+    let openings = 0;
+    const counted = (name: string, bytes: Uint8Array): DocumentFile => ({
+      name,
+      open: () => {
+        openings += 1;
+        return Promise.resolve(bytesSource(bytes));
+      },
+    });
+    const copies = Array.from({ length: count }, (_, n) => [
+      counted(`${n}.txt`, invoice),
+      counted(`r/${n}.tsr`, renewal),
+    ]);
+    await Array.fromAsync(
+      eachResult([counted('a', invoice), counted('a.tsr', token), ...copies.flat()], trustingJudge),
+    );
+    return openings;
+  };
+  t.true((await countOpenings(40)) <= 12 * (await countOpenings(4)));
+});
+
 test('the TAAs are asked once about a token, however many documents and folders have it', async (t) => {
   const asked: string[] = [];
   const judge: Judge = (one, bytes) => {
