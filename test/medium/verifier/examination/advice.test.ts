@@ -301,6 +301,6 @@ test('each of two stamp files that may show an edit has a button of its own', as
 test('an edited document in a folder is not told for ever to add the stamp file that lies outside', async (t) => {
   const { reader, token } = await story();
   const { banner } = await reader.checkOnPage({ 'in/a.txt': second }, { 'a.txt.tsr': token });
-  t.regex(banner?.lead.en ?? '', /^.in\/a\.txt.: .* may have been changed: press “Start again”/);
+  t.is(banner?.lead.en, `\u2068in/a.txt\u2069: ${problemWords.stampFileOfNamesake.en}`);
   t.regex(banner?.lead.ja ?? '', /^.in\/a\.txt.：.*文書が変更された可能性/);
 });
