@@ -77,7 +77,7 @@ test.serial('every site comes up with the reference clock of a staging cluster',
 
 test.serial('the staff gets a test mail from every node, and every site has both backups', async (t) => {
   const [sendMail = '', showStatus = ''] = commandsOf(operator.read('notice test'));
-  t.is((await office.run(sendMail)).match(/ accepted /g)?.length, sites.length);
+  t.is((await office.run(sendMail)).match(/ accepted \(/g)?.length, sites.length);
   const received = await server.run('sudo journalctl --unit=mail --output=cat');
   t.is(received.match(/To: on-call@example\.jp/g)?.length, sites.length);
   await untilOutput(showStatus, /^backups( +\w+ \d+ \w+,?){3}\noff-site backups( +\w+ \d+ \w+,?){3}$/m);
