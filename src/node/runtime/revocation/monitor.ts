@@ -16,6 +16,7 @@ import { calledOff } from '../../core/health/check-alarm.js';
 import type { NodeCore } from '../../core/node.js';
 import type { RevocationConfig } from '../config/revocation.js';
 import type { FindingBoard } from '../findings/board.js';
+import { BEHIND } from '../monitors/service.js';
 import { CrlReader, type CrlAnswer } from './crl-reader.js';
 import { CrlResources } from './crl-resources.js';
 import { UnitLists, type UnitSource, type WatchedUnit } from './unit-lists.js';
@@ -83,8 +84,9 @@ export class RevocationMonitor {
   async check(): Promise<void> {
     const { config, node } = this.#options;
     if (!config.check) this.#endFindings(new Map());
-    // The state of an impaired node may be behind.
-    if (!config.check || node.impairments().length > 0 || this.#isReadingLog) return;
+    // A node that only cannot serve goes on, because it may be the leader, which alone mails a revocation.
+    const isBehind = node.impairments().some((reason) => BEHIND.includes(reason));
+    if (!config.check || isBehind || this.#isReadingLog) return;
     this.#isReadingLog = true;
     // An index that cannot answer has a finding of its own, and the next check asks again.
     const isRead = await this.#lists.readNewRecords().then(

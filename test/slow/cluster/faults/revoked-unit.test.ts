@@ -40,7 +40,8 @@ test('a node finds the revocation of a unit by itself, and the command in its fi
     cluster.files.configurations.get('tokyo') as string,
     '\nrevocation:\n  privateAddresses: true\n',
   );
-  await cluster.startNode('tokyo');
+  // With a terminal, SIGHUP would stop the node.
+  await cluster.startNode('tokyo', { wrapper: ['setsid'] });
   const statusText = async (): Promise<string> => JSON.stringify(jsonOf(await cluster.statusOf('tokyo')));
   await until('the finding', async () => (await statusText()).includes('UNIT_REVOKED'), 200_000);
   t.deepEqual(server.requests, ['GET /ca.crl']);

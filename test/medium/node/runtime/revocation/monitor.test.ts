@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { DAY_S } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
+import type { NodeCore } from '#node/core/node.js';
 import type { RevocationConfig } from '#node/runtime/config/revocation.js';
 import { FindingBoard, type ActiveFinding } from '#node/runtime/findings/board.js';
 import { RevocationMonitor } from '#node/runtime/revocation/monitor.js';
@@ -32,6 +33,7 @@ async function scene(t: ExecutionContext, settings: Partial<RevocationConfig> = 
   server.files.set('/ca.cer', ca.certificate);
   const tsa = new AuditedDevice();
   tsa.units([unit.certificate]);
+  const impairments: ReturnType<NodeCore['impairments']>[number][] = [];
   let now = START;
   let kept: readonly ActiveFinding[] = [];
   const start = (changed: Partial<RevocationConfig> = {}) => {
@@ -39,7 +41,7 @@ async function scene(t: ExecutionContext, settings: Partial<RevocationConfig> = 
     findings.restore({ kept, save: (all) => (kept = all) });
     const monitor = new RevocationMonitor({
       config: { check: true, issuers: null, privateAddresses: true, ...settings, ...changed },
-      node: { stateMachine: tsa.cluster.stateMachine, impairments: () => [] },
+      node: { stateMachine: tsa.cluster.stateMachine, impairments: () => impairments },
       find: ({ start }) => {
         const leaves = tsa.cluster.leaves.map((leaf, index) => ({ leaf, index })).slice(start);
         return Promise.resolve(leaves.filter(({ leaf }) => recordOf(leaf)?.get('type') === 'units'));
@@ -64,7 +66,7 @@ async function scene(t: ExecutionContext, settings: Partial<RevocationConfig> = 
     server.files.set('/ca.crl', ca.crl({ from: now, until: now + 30 * DAY_S, revoked }));
   };
   const remove = (): void => tsa.units([ca.issueUnit('Next').certificate]);
-  return { server, ca, unit, tsa, publish, remove, start, ...start() };
+  return { server, ca, unit, tsa, impairments, publish, remove, start, ...start() };
 }
 
 for (const reason of ['keyCompromise', undefined])
@@ -258,4 +260,13 @@ test("a node reads at most 256 kB at the address of a unit's issuer", async (t) 
   await after(0);
   t.deepEqual(await after(7 * DAY_S), ['UNIT_CRL_UNREAD']);
   t.regex(findings.shown[0]?.message ?? '', /ca\.cer: the file is larger than 256000 bytes/);
+});
+
+test('a node that is behind reads no CRL, and a suspended one does', async (t) => {
+  const { impairments, publish, after } = await scene(t);
+  publish('keyCompromise');
+  impairments.push('SERVICE_SUSPENDED', 'CATCHING_UP');
+  t.deepEqual(await after(0), []);
+  impairments.pop();
+  t.deepEqual(await after(0), ['UNIT_REVOKED']);
 });
