@@ -12,7 +12,7 @@ import { countItems, joinData, NO_DATA, readValidationData, type ValidationData 
 export const MAX_ITEMS = 1_000;
 
 /** Of all such files in one ZIP file, which a few kilobytes can unpack to. */
-export const MAX_OF_ZIP = { items: 5_000, bytes: 20_000_000 } as const;
+export const MAX_OF_ZIP = { items: 5_000, bytes: 10_000_000 } as const;
 
 const CONSTRUCTED = 0x20;
 const SEGMENTED_OCTETS = Tag.octetString | CONSTRUCTED;

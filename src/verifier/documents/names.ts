@@ -9,6 +9,13 @@ export const isPdfName = (name: string): boolean => /\.pdf$/i.test(name);
 export const mayBeStampName = (name: string): boolean =>
   isTokenName(name) || isCadesName(name) || /\.(ts|der)$/i.test(name);
 
+/** The name of a CRL or of an OCSP response. */
+export const isListName = (name: string): boolean => /\.(crl|ocsp|ors)$/i.test(name);
+
+/** @param isNeighbour nobody has named the file, and a `.pem` file that merely lies nearby may be a private key */
+export const isValidationName = (name: string, isNeighbour = false): boolean =>
+  isListName(name) || /\.(crt|cer|p7b|p7c)$/i.test(name) || (!isNeighbour && /\.pem$/i.test(name));
+
 export const PROOF_EXTENSION = '.proof';
 
 const kindsByExtension = new Map<string, EvidenceKind>([

@@ -2,8 +2,9 @@
 
 import { equalBytes } from '#base/bytes.js';
 import { inflate } from '#base/inflate.js';
+import { MAX_OF_ZIP } from '#evidence/validity/containers.js';
 import { LimitError, ZIP_LIMITS } from './limits.js';
-import { decodeName, endingOf, isSkippedName } from './names.js';
+import { decodeName, endingOf, isSkippedName, isValidationName } from './names.js';
 import {
   bytesSource,
   readBetween,
@@ -59,8 +60,10 @@ export async function filesInZip(zip: DocumentFile): Promise<readonly DocumentFi
     throw new LimitError(`${ZIP_LIMITS.totalBytes / 1e9} GB in a ZIP file`);
   return entries.flatMap((entry) => {
     const name = `${zip.name}/${nameOf(entry)}`;
+    // A file of certificates or CRLs beyond its limit is not read, so unpacking it would only cost memory.
+    const maxBytes = isValidationName(name) ? MAX_OF_ZIP.bytes : ZIP_LIMITS.entryBytes;
     const open = (): Promise<ByteSource> =>
-      withOpenFile(zip, (source) => unpack(source, entry)).then(bytesSource);
+      withOpenFile(zip, (source) => unpack(source, entry, maxBytes)).then(bytesSource);
     return name.endsWith('/') && entry.size === 0
       ? []
       : [{ name, open, ...(zip.memory && { memory: zip.memory.forPart() }) }];
@@ -167,13 +170,12 @@ function extraField(extra: Uint8Array, id: number): Uint8Array {
   return extra.subarray(0, 0);
 }
 
-async function unpack(source: ByteSource, entry: Entry): Promise<Uint8Array> {
+async function unpack(source: ByteSource, entry: Entry, maxBytes: number): Promise<Uint8Array> {
   const { isEncrypted, method, crc, size, packedSize, offset } = entry;
   const refusal = (cause: string): ReadError => new ReadError(`${cause}; unpack the ZIP file first`);
   if (isEncrypted) throw refusal('it has a password');
   if (method !== STORED && method !== DEFLATED) throw refusal('it is not compressed with Deflate');
-  if (Math.max(size, packedSize) > ZIP_LIMITS.entryBytes)
-    throw refusal(`it is larger than ${ZIP_LIMITS.entryBytes / 1e6} MB`);
+  if (Math.max(size, packedSize) > maxBytes) throw refusal(`it is larger than ${maxBytes / 1e6} MB`);
   const header = await readBetween(source, offset, offset + LOCAL.length);
   if (!isRecord(header, 0, LOCAL)) throw damaged();
   const nameLength = numberAt(header, 26, 2);

@@ -13,6 +13,7 @@ import {
   baseName,
   cached,
   isTokenName,
+  isValidationName,
   PROOF_EXTENSION,
   stemsOf,
   unnumberedPath,
@@ -27,7 +28,6 @@ import {
   type DocumentResult,
 } from '../documents/rows.js';
 import { isStampMismatch } from '../documents/warnings.js';
-import { isValidationName } from './validation-files.js';
 
 export type FileProblem =
   /** A document has no stamp. Its stamp file may have been forgotten. */

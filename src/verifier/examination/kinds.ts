@@ -52,6 +52,14 @@ export function mayBeEvidence(head: Uint8Array): boolean {
   );
 }
 
+/** For a file among the documents. It tries no other kind, because a text of many PEM blocks takes long to decode. */
+export function recogniseEvidenceOrGenesis(file: Uint8Array): Recognised | null {
+  if (isGenesis(file)) return { kind: 'genesis', bytes: file };
+  const bytes = unarmoured(file, false);
+  const kind = recogniseEvidence(bytes);
+  return kind === null ? null : { kind, bytes };
+}
+
 export function recognise(file: Uint8Array, isMeantAsEvidence = false): Recognised {
   if (isGenesis(file)) return { kind: 'genesis', bytes: file };
   const isPdf = latin1Of(file.subarray(0, 5)) === '%PDF-';

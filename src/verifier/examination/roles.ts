@@ -15,20 +15,26 @@ import { Tag } from '#base/der.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
-import { evidenceKinds } from '#evidence/file-kinds.js';
 import { GenesisError } from '#evidence/genesis.js';
 import { hasRevocationData } from '#evidence/validity/validation-data.js';
 import type { CheckOptions } from '../documents/check.js';
 import { isAsked, type Folder } from '../documents/folder.js';
 import { recall } from '../documents/memory.js';
-import { isGenesisName, isPdfName, isSkippedName, isTokenName, namesakeFinder } from '../documents/names.js';
+import {
+  isGenesisName,
+  isPdfName,
+  isSkippedName,
+  isTokenName,
+  isValidationName,
+  namesakeFinder,
+} from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { matchFolder, type Matches } from '../documents/matching/matches.js';
 import { hasPdfHeader } from '../documents/pdf/stamps.js';
 import { readBetween, withOpenFile, type DocumentFile } from '../documents/source.js';
 import type { FileEvidence } from './file-evidence.js';
-import { mayBeEvidence, recognise, type Recognised } from './kinds.js';
-import { isValidationName, readValidationFiles, type ValidationFiles } from './validation-files.js';
+import { mayBeEvidence, recogniseEvidenceOrGenesis, type Recognised } from './kinds.js';
+import { readValidationFiles, type ValidationFiles } from './validation-files.js';
 
 /** Enough for the beginning of a PEM block in UTF-16, after some empty lines. */
 const HEAD_BYTES = 128;
@@ -181,10 +187,10 @@ async function recogniseEvidenceIn(file: DocumentFile): Promise<Recognised | nul
   const found = await unlessUnreadable(
     withOpenFile(file, async (source) => {
       const mayBe = source.size <= MAX_PROOF_BYTES && mayBeEvidence(await readBetween(source, 0, HEAD_BYTES));
-      return mayBe ? recognise(await source.read(0, source.size)) : null;
+      return mayBe ? recogniseEvidenceOrGenesis(await source.read(0, source.size)) : null;
     }),
   );
-  return found && [...evidenceKinds, 'genesis'].includes(found.kind) ? found : null;
+  return found ?? null;
 }
 
 function isTrustedGenesis(bytes: Uint8Array, { pools }: FileEvidence): boolean {

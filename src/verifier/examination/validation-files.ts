@@ -18,7 +18,7 @@ import { MAX_CRL_BYTES } from '#evidence/validity/crl.js';
 import { countItems, joinData, listsIn, type ValidationData } from '#evidence/validity/validation-data.js';
 import type { Folder } from '../documents/folder.js';
 import { recall } from '../documents/memory.js';
-import { addTo, folderOf } from '../documents/names.js';
+import { addTo, folderOf, isListName, isValidationName } from '../documents/names.js';
 import { outcomeOfError } from '../documents/outcomes.js';
 import type { Outcome } from '../documents/rows.js';
 import { readSignedData } from '../documents/signatures/signed-data.js';
@@ -27,12 +27,6 @@ import type { LooseData } from '../documents/validity/certificate-gatherer.js';
 
 const HEAD_BYTES = 128;
 const PEM_BLOCKS = /-----BEGIN (CERTIFICATE|X509 CRL)-----[\w+/=\s]+-----END \1-----/g;
-
-const isListName = (name: string): boolean => /\.(crl|ocsp|ors)$/i.test(name);
-
-/** @param isNeighbour nobody has named the file, and a `.pem` file that merely lies nearby may be a private key */
-export const isValidationName = (name: string, isNeighbour = false): boolean =>
-  isListName(name) || /\.(crt|cer|p7b|p7c)$/i.test(name) || (!isNeighbour && /\.pem$/i.test(name));
 
 /**
  * Reads a file that is such data, or a damaged one. Anybody can put a certificate into a document, which must
@@ -164,6 +158,6 @@ async function readLooseFile(
     };
   } catch (error) {
     const fault = outcomeOfError(error);
-    return { data: null, fault: isListName(file.name) ? fault : null };
+    return { data: null, fault: isMeant ? fault : null };
   }
 }

@@ -7,7 +7,7 @@ import { openEnvelope } from '#evidence/token/envelope.js';
 import { tokenFaults, type TokenFault } from '#evidence/token/faults.js';
 import { openFolder } from '../documents/folder.js';
 import { recall, type Pause } from '../documents/memory.js';
-import { baseName, isEvidenceName, isPdfName, kindByName } from '../documents/names.js';
+import { baseName, isEvidenceName, isPdfName, isValidationName, kindByName } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { matchFolder } from '../documents/matching/matches.js';
 import {
@@ -21,7 +21,7 @@ import { claimedDocuments } from '../examination/roles.js';
 import { mayBeDocument, findSubject, type FileKind, type GivenFile } from './outcome.js';
 import { ReadAhead } from './read-ahead.js';
 import { isStatusFile } from './status.js';
-import { isValidationName, recogniseValidationData } from '../examination/validation-files.js';
+import { recogniseValidationData } from '../examination/validation-files.js';
 
 /** The same limit as `taactl` sets for a genesis and for a token. */
 export const MAX_FILE_BYTES = 10_000_000;

@@ -195,10 +195,12 @@ test("what exceeds the limit of a file or a ZIP file gets a line, and changes no
     'many.crt': concat(namesakes(1, MAX_ITEMS + 1)),
     'many.zip': zipOf(bundles),
     'same.zip': zipOf(copies),
+    'padded.zip': zipOf([['ca.crt', Buffer.alloc(MAX_OF_ZIP.bytes + 1, ' ')]]),
   };
   t.deepEqual(await answersTo(t, files), {
     'a.txt': 'valid',
     'many.crt': 'unreadable',
+    'padded.zip/ca.crt': 'unreadable',
     [`many.zip/${fitting}.crt`]: 'unreadable',
   });
 });
