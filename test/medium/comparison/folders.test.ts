@@ -35,7 +35,7 @@ test('the comparison of folders notices every change of the JSON, except a new k
   const world = await makeWorld(t);
   const released = always(checked([{}]));
   const differencesTo = async (current: Check): Promise<readonly string[]> => {
-    const { differences } = await compareFolder(world, { released, current }, 1, '');
+    const { differences } = await compareFolder(world, { released, current }, { seed: 1 }, '');
     const named = differences.map(
       ({ file, hasPeriod, fields }) => `${file}${hasPeriod ? ' in the period' : ''}: ${fields.join()}`,
     );

@@ -3,17 +3,23 @@
  * their JSON.
  */
 
-import { isDeepStrictEqual } from 'node:util';
 import type * as TaactlModule from '../../../cmd/taactl/program.js';
 import { importFrom } from '../cluster/builds/other-builds.js';
 import type { HasTeardown } from '../teardown.js';
-import { equipReaders, type Check, type Checked, type CheckOptions } from '../verifier/folders/readers.js';
+import {
+  equipReaders,
+  type Check,
+  type Checked,
+  type CheckOptions,
+  type Line,
+} from '../verifier/folders/readers.js';
 import {
   describe,
   filesOf,
   generateScene,
   truthOf,
   withoutSender,
+  type Outline,
   type Scene,
 } from '../verifier/folders/scene.js';
 import { days, type Day } from '../verifier/folders/timeline.js';
@@ -28,6 +34,12 @@ import {
 
 export const WHOLE_CHECK = '.';
 
+export interface FolderStory {
+  readonly seed: number;
+  /** Without it, the story changes whenever the generator gains a move. */
+  readonly outline?: Outline;
+}
+
 interface Trial {
   readonly scene: Scene;
   readonly period?: Day;
@@ -37,9 +49,10 @@ interface Trial {
  * The reader's own folder, the same with the sender's files, and that again for the period of the first
  * stamps.
  */
-async function trialsOf(world: World, seed: number): Promise<readonly Trial[]> {
-  const scene = await generateScene(world, seed, { leavesOut: seed % 4 === 0 });
-  return [{ scene: withoutSender(scene) }, { scene }, { scene, period: days.stamped }];
+async function trialsOf(world: World, { seed, outline }: FolderStory): Promise<readonly Trial[]> {
+  const scene = await generateScene(world, seed, { outline, leavesOut: seed % 4 === 0 });
+  const whole = [{ scene }, { scene, period: days.stamped }];
+  return outline === undefined ? [{ scene: withoutSender(scene) }, ...whole] : whole;
 }
 
 /** A new key of the JSON breaks no script. */
@@ -51,8 +64,16 @@ function withKeysOf(model: unknown, value: unknown): unknown {
   return Object.fromEntries(known.map(([key, part]) => [key, withKeysOf(Reflect.get(model, key), part)]));
 }
 
+/** The manual promises no order of a document's rows. */
+const withSortedRows = (line: Line): Line => ({
+  ...line,
+  rows: line.rows.toSorted((a, b) => `${a.file} ${a.time}`.localeCompare(`${b.file} ${b.time}`)),
+});
+
 function resultsIn({ lines }: Checked, hasPeriod: boolean): ReadonlyMap<string, DocumentResult> {
-  return hasPeriod ? new Map(lines.keys().map((file) => [file, { answer: 'inPeriod' }])) : lines;
+  return new Map(
+    lines.values().map((line) => [line.file, hasPeriod ? { answer: 'inPeriod' } : withSortedRows(line)]),
+  );
 }
 
 /** The totals only count the rows, which are compared themselves. */
@@ -61,7 +82,8 @@ const wholeOf = ({ exitCode, summary }: Checked): DocumentResult =>
 
 const ABSENT: DocumentResult = { answer: 'absent' };
 
-const gistOf = ({ answer, next, warnings }: DocumentResult) => [answer, next, warnings?.length];
+const withoutSentences = (result: DocumentResult): string =>
+  JSON.stringify(result, (key, value: unknown) => (key === 'reason' || key === 'text' ? null : value));
 
 function differencesIn({ scene, period }: Trial, ofRelease: Checked, ofTree: Checked, replay: string) {
   const hasPeriod = period !== undefined;
@@ -77,8 +99,8 @@ function differencesIn({ scene, period }: Trial, ofRelease: Checked, ofTree: Che
   const files = new Set([...before.keys(), ...after.keys()]);
   const ofDocuments = [...files].flatMap((file) => compare(file, before.get(file), after.get(file)));
   // The exit code and the summary follow from the documents, so they tell something new only if those agree.
-  const agree = ofDocuments.every(({ released, current }) =>
-    isDeepStrictEqual(gistOf(released), gistOf(current)),
+  const agree = ofDocuments.every(
+    ({ released, current }) => withoutSentences(released) === withoutSentences(current),
   );
   return [
     ...ofDocuments,
@@ -89,12 +111,12 @@ function differencesIn({ scene, period }: Trial, ofRelease: Checked, ofTree: Che
 export async function compareFolder(
   world: World,
   checks: { readonly released: Check; readonly current: Check },
-  seed: number,
+  story: FolderStory,
   replay: string,
 ): Promise<Comparison<DocumentDifference>> {
   const verdicts: string[] = [];
   const differences: DocumentDifference[] = [];
-  for (const trial of await trialsOf(world, seed)) {
+  for (const trial of await trialsOf(world, story)) {
     const { scene, period } = trial;
     const files = filesOf(scene);
     const released = await checks.released(scene.reader, files, { period });
@@ -113,7 +135,7 @@ async function withTeardown<Result>(work: (t: HasTeardown) => Promise<Result>): 
 /** @param checkout the other build */
 export const withFolderComparison = (
   checkout: string,
-  work: (compare: (seed: number, replay: string) => Promise<Comparison>) => Promise<void>,
+  work: (compare: (story: FolderStory, replay: string) => Promise<Comparison>) => Promise<void>,
 ): Promise<void> =>
   withTeardown(async (t) => {
     const { runTaactl: program } = await importFrom<typeof TaactlModule>(checkout, 'cmd/taactl/program.js');
@@ -121,15 +143,15 @@ export const withFolderComparison = (
     const current = await equipReaders(t, world);
     const released: Check = (reader, files, options?: CheckOptions) =>
       current(reader, files, { ...options, program });
-    await work((seed, replay) => compareFolder(world, { released, current }, seed, replay));
+    await work((story, replay) => compareFolder(world, { released, current }, story, replay));
   });
 
 /** Situations need the world's files, and none of its servers. */
 let closedWorld: Promise<World> | undefined;
 
-export async function situationsOfFolder(seed: number): Promise<readonly DocumentSituation[]> {
+export async function situationsOfFolder(story: FolderStory): Promise<readonly DocumentSituation[]> {
   closedWorld ??= withTeardown(makeWorld);
-  const trials = await trialsOf(await closedWorld, seed);
+  const trials = await trialsOf(await closedWorld, story);
   return trials.flatMap(({ scene, period }) =>
     [WHOLE_CHECK, ...truthOf(scene).keys()].map((file) => ({
       subject: 'document' as const,

@@ -17,6 +17,9 @@ interface VerdictChange<S extends Subject> {
   readonly after: Verdict<S>;
 }
 
+export const fromEachTo = <Name extends string>(befores: readonly Name[], afters: readonly Name[]) =>
+  befores.flatMap((before) => afters.map((after) => ({ before, after })));
+
 const verdictIn = (result: Difference['current']): string =>
   'answer' in result ? result.answer : result.colour;
 
@@ -27,7 +30,7 @@ interface Declaration<S extends Subject> {
   /** What must have happened in the story. */
   readonly circumstances: (situation: About<Situation, S>) => boolean;
   /** Each answer or colour of the release, with the one that it may become. A pair of equal values allows only other fields to differ. */
-  readonly verdicts: readonly [VerdictChange<S>, ...VerdictChange<S>[]];
+  readonly verdicts: readonly VerdictChange<S>[];
   /** Which further fields may differ, and from which value to which. */
   readonly change: (difference: About<Difference, S>) => boolean;
   /** A story that has the difference. The sample includes this story. */

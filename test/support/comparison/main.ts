@@ -57,6 +57,8 @@ const intended = values.with === undefined ? intendedDifferences : [];
 
 function seedsOf(kind: keyof typeof SAMPLE): readonly number[] {
   if (!isSample) return seedsFrom(from, line.wholeNumber(kind, values[kind] ?? '0'));
+  // The examples of folders have outlines, and are compared by themselves.
+  if (kind === 'folders') return SAMPLE.folders;
   const examples = intended.flatMap(({ example }) => (example.kind === kind ? [example.seed] : []));
   return [...new Set([...SAMPLE[kind], ...examples])];
 }
@@ -104,7 +106,8 @@ function print(difference: Difference): void {
   const entry = intended.find(({ covers }) => covers(difference));
   if (entry !== undefined) {
     intendedCounts.set(entry.changelog, (intendedCounts.get(entry.changelog) ?? 0) + 1);
-    console.log(`intended (${replay}): ${entry.changelog}`);
+    // A folder has dozens of lines, so only their number is printed.
+    if (subject !== 'document') console.log(`intended (${replay}): ${entry.changelog}`);
     return;
   }
   unintended += 1;
@@ -149,8 +152,12 @@ await compareAll('worlds', seeds.worlds, async (seed, replay) =>
 await compareAll('months', seeds.months, async (seed, replay) =>
   compareMonth(await loadPrograms(), seed, replay),
 );
+const outlined = intended.flatMap(({ example }) => (isSample && example.kind === 'folders' ? [example] : []));
 if (seeds.folders.length > 0)
-  await withFolderComparison(other, (compare) => compareAll('folders', seeds.folders, compare));
+  await withFolderComparison(other, async (compare) => {
+    await compareAll('folders', seeds.folders, (seed, replay) => compare({ seed }, replay));
+    for (const example of outlined) (await compare(example, '')).differences.forEach(print);
+  });
 // The fixed stories need no seed, and run once.
 const onceFor = (kind: 'stories' | 'tables'): readonly number[] => (isSample || kind in values ? [0] : []);
 await compareAll('stories', onceFor('stories'), async (_, replay) =>

@@ -3,7 +3,6 @@
  * verifier, and every set-up and event of a generated month. `npm run compare -- --find NAME` finds a seed for a new rule or event.
  */
 
-import { readers } from '../verifier/folders/readers.js';
 import { generateHistory } from './histories.js';
 import { outlineOfMonth } from './months.js';
 import type { Program } from './program.js';
@@ -35,8 +34,8 @@ export const SAMPLE = {
   worlds: seedsFrom(1, 6),
   /** Month 95 has only a drill, and is green. Month 249 has only a real stop of three minutes, and is red. */
   months: [95, 249, 32, 548, 558, 1309, 1345],
-  /** One for each reader. */
-  folders: seedsFrom(1, Object.keys(readers).length),
+  /** The readers have roots and CRLs, a log, two TAAs, a file and a log, an old node, and a file. */
+  folders: [1, 5, 6, 8, 10, 11],
 } as const;
 
 /** @returns the first of the seeds whose history meets the rule of this name, or whose month has this set-up or event */

@@ -5,7 +5,7 @@
 
 import { complianceStories } from './compliance-stories.js';
 import { evidenceChoices, type Situation } from './difference.js';
-import { situationsOfFolder } from './folders.js';
+import { situationsOfFolder, type FolderStory } from './folders.js';
 import { generateHistory } from './histories.js';
 import { generateMonth } from './months.js';
 import { questionOfStory } from './token-stories.js';
@@ -14,7 +14,8 @@ import type { Question } from './answers.js';
 
 /** `kind` is the option of `npm run compare` that tells the story. */
 export type StoryName =
-  | { readonly kind: 'histories' | 'worlds' | 'months' | 'folders'; readonly seed: number }
+  | { readonly kind: 'histories' | 'worlds' | 'months'; readonly seed: number }
+  | ({ readonly kind: 'folders' } & FolderStory)
   | { readonly kind: 'stories' | 'tables'; readonly title: string };
 
 export async function situationsIn(story: StoryName): Promise<readonly Situation[]> {
@@ -28,7 +29,7 @@ export async function situationsIn(story: StoryName): Promise<readonly Situation
     case 'months':
       return [{ subject: 'report', facts: generateMonth(story.seed).facts }];
     case 'folders':
-      return situationsOfFolder(story.seed);
+      return situationsOfFolder(story);
     case 'tables':
       if (!(story.title in complianceStories)) throw new Error(`there is no story "${story.title}"`);
       return [{ subject: 'row', story: story.title }];

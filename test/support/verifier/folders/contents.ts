@@ -48,12 +48,15 @@ export type Carried = 'chain' | 'unit' | 'none';
 
 const ENDINGS = { pdf: ['.pdf'], cades: ['.p7m', '.p7s', '.p7', '.sig', '.cms'] };
 
-/** The first day on which somebody who opens the file under this name could have seen what he sees now. */
-export function existsSince(name: string, { since, shown }: Contents): Day {
-  if (shown === undefined) return since;
+/** Whether the name calls for another program than that of the file's format. */
+export function isUnderOtherName(name: string, { shown }: Contents): boolean {
   const ending = posix.extname(name.replace(/[. ]+$/, '')).toLowerCase();
-  return !/[a-z]/.test(ending) || ENDINGS[shown.format].includes(ending) ? shown.since : since;
+  return shown !== undefined && /[a-z]/.test(ending) && !ENDINGS[shown.format].includes(ending);
 }
+
+/** The first day on which somebody who opens the file under this name could have seen what he sees now. */
+export const existsSince = (name: string, contents: Contents): Day =>
+  isUnderOtherName(name, contents) ? contents.since : (contents.shown ?? contents).since;
 
 const latest = (...all: readonly Day[]): Day => Math.max(...all) as Day;
 const dayOfMaking = ({ day, madeOn }: Stamp): Day => madeOn ?? day;

@@ -21,14 +21,19 @@ const show = (line: Line | undefined): string =>
     ? 'no line'
     : `${[line.answer, line.time, line.next, ...warningsOf(line)].join(' ')} (${line.reasonCodes.join(', ')})`;
 
-const checkScene = (check: Check, scene: Scene, period?: Day): Promise<Checked> =>
-  check(scene.reader, filesOf(scene), { period });
+const results = new WeakMap<Scene, Promise<Checked>>();
+
+/** Several laws ask about one scene, so its check without a period is remembered. */
+function checkScene(check: Check, scene: Scene, period?: Day): Promise<Checked> {
+  const run = (): Promise<Checked> => check(scene.reader, filesOf(scene), { period });
+  return period === undefined ? results.getOrInsertComputed(scene, run) : run();
+}
 
 /**
  * Nobody has edited the document, no thief has the key of one of its stamps, and the reader accepts one of
  * them.
  */
-export const isSound = ({ reader }: Scene, { original, hasFalseName, stamps }: KeptDocument): boolean =>
+const isSound = ({ reader }: Scene, { original, hasFalseName, stamps }: KeptDocument): boolean =>
   original === undefined &&
   hasFalseName === undefined &&
   stamps.every(({ unit }) => factsOf(unit).exposedBy === undefined) &&
@@ -55,19 +60,20 @@ export async function harmedDocuments(check: Check, scene: Scene): Promise<reado
   const excused = scene.sent.some(({ kind }) => kind === 'a forged revocation')
     ? ['unverifiedRevocation']
     : [];
-  return scene.documents.flatMap((document) => {
-    const before = alone.get(document.path);
-    const after = together.get(document.path);
-    if (isSound(scene, document) && (!isGood(before) || warningsOf(before).length > 0))
-      return [`${document.path} is sound, but gets ${show(before)} among the reader's own files`];
-    if (!isGood(before)) return [];
+  const unsound = scene.documents
+    .filter((document) => isSound(scene, document))
+    .filter(({ path }) => !isGood(alone.get(path)) || warningsOf(alone.get(path)).length > 0)
+    .map(({ path }) => `${path} is sound, but gets ${show(alone.get(path))} among the reader's own files`);
+  const harmed = [...alone.values()].filter(isGood).flatMap((before) => {
+    const after = together.get(before.file);
     const allowed = [...warningsOf(before), ...excused];
     const isHarmed =
       rankOf(after?.answer) < rankOf(before.answer) ||
       warningsOf(after).some((code) => !allowed.includes(code)) ||
-      (after?.next !== before.next && after?.next !== 'none');
-    return isHarmed ? [`${document.path} goes from ${show(before)} to ${show(after)}`] : [];
+      ![before.next, 'none', 'wait'].includes(after?.next ?? '');
+    return isHarmed ? [`${before.file} goes from ${show(before)} to ${show(after)}`] : [];
   });
+  return [...unsound, ...harmed];
 }
 
 function isProvedBefore(scene: Scene, { contents }: KeptDocument, day: Day): boolean {

@@ -57,8 +57,12 @@ const tokenPlaces = {
 
 const namedAfter = (path: string, prng: Prng): string => prng.pick(Object.values(tokenPlaces))(path);
 
-function withToken(desk: Desk, path: string, contents: Contents, place = namedAfter(path, desk.prng)) {
-  const stamp = honestStamp(desk, days.stamped);
+function withToken(
+  desk: Desk,
+  path: string,
+  contents: Contents,
+  { place = namedAfter(path, desk.prng), stamp = honestStamp(desk, days.stamped) } = {},
+) {
   const token = desk.shop.token(contents, stamp);
   return { path, contents, stamps: [stamp], token, files: { [path]: contents, [place]: token } };
 }
@@ -128,7 +132,7 @@ export const ownDocuments = {
   'a text with a token': textWithToken,
   'a text whose token is named by a hash': (desk) => {
     const place = `hashes/${desk.prng.uint32().toString(16)}.tsr`;
-    return withToken(desk, `${desk.stem}.txt`, desk.shop.text(days.written), place);
+    return withToken(desk, `${desk.stem}.txt`, desk.shop.text(days.written), { place });
   },
   'a text with two tokens': (desk) => {
     const document = textWithToken(desk);
@@ -138,13 +142,32 @@ export const ownDocuments = {
     const document = textWithToken(desk);
     return withFurtherToken(desk, document, document.token, days.renewed);
   },
+  'a text whose token was renewed before its key was stolen': (desk) => {
+    const stamp = { unit: desk.prng.pick(desk.stolenUnits), day: days.stamped };
+    const document = withToken(desk, `${desk.stem}.txt`, desk.shop.text(days.written), { stamp });
+    return withFurtherToken(desk, document, document.token, days.renewed);
+  },
   'a draft without a stamp': ({ stem, shop }) => alone(`${stem}.txt`, shop.text(days.written)),
+  'a draft whose name has a token for an older file': (desk) => {
+    const draft = alone(`${desk.stem}.txt`, desk.shop.text(days.written));
+    const place = tokenPlaces.oneFolderDown(draft.path);
+    const older = withToken(desk, `older/${draft.path}`, desk.shop.text(days.written), { place });
+    return { ...draft, files: { ...draft.files, ...older.files } };
+  },
   'a copy without a token': (desk) => alone(`${desk.stem}.txt`, copyOfText(desk)),
   'a copy with its own token': (desk) => withToken(desk, `${desk.stem}.txt`, copyOfText(desk)),
+  'a stamped PDF whose copy has a later token': async (desk) => {
+    const document = await stampedPdf(desk, `${desk.stem}.pdf`);
+    const path = `copies/${document.path}`;
+    const copy = withToken(desk, path, document.contents, { stamp: honestStamp(desk, days.renewed) });
+    return { ...document, files: { ...document.files, ...copy.files } };
+  },
   'a PDF with a token': pdfWithToken,
-  'a PDF with a token for an earlier revision': (desk) => {
+  'a PDF with a token for an earlier revision, and its copy': (desk) => {
     const document = pdfWithToken(desk);
-    return changed(document, withData(desk, document.contents));
+    const contents = withData(desk, document.contents);
+    const { files } = changed(document, contents);
+    return { ...document, contents, files: { ...files, [`copies/${desk.stem}-copy`]: contents } };
   },
   'a stamped PDF': (desk) => stampedPdf(desk, desk.stem + desk.prng.pick(['.pdf', '.PDF', '.tmp'])),
   'a PDF with validation data': (desk) =>
@@ -170,7 +193,7 @@ export const ownDocuments = {
   'a stamped ZIP file': (desk) =>
     withToken(desk, `${desk.stem}.zip`, zipped({ 'invoice.txt': desk.shop.text(days.written) })),
   'a text and its token in a ZIP file': (desk) => {
-    const packed = withToken(desk, 'invoice.txt', desk.shop.text(days.written), 'invoice.txt.tsr');
+    const packed = withToken(desk, 'invoice.txt', desk.shop.text(days.written), { place: 'invoice.txt.tsr' });
     const archive = `${desk.stem}.zip`;
     return { ...packed, path: `${archive}/${packed.path}`, files: { [archive]: zipped(packed.files) } };
   },

@@ -46,6 +46,7 @@ export interface Row {
   readonly time: string | null;
   readonly tsa: string | null;
   readonly clock: string | null;
+  readonly reasonCodes?: readonly string[];
 }
 
 /** The fields of a document's JSON that tests read. The object has all other fields too. */

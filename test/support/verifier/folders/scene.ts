@@ -40,17 +40,38 @@ export interface Scene {
   readonly sent: readonly SentMove[];
 }
 
+/** What a scene consists of. A seed chooses the names, the places and the units. */
+export interface Outline {
+  readonly reader: Reader;
+  readonly kept: readonly OwnKind[];
+  readonly sent: readonly MoveKind[];
+}
+
 /** Few folders and names, so that namesakes are common. */
-const FOLDERS = ['docs', 'docs/archive', '2026/04', '2026/05'];
-const NAMES = ['invoice', 'invoice', 'receipt'];
+const STEMS = ['docs', 'docs/archive', '2026/04', '2026/05'].flatMap((folder) => [
+  `${folder}/invoice`,
+  `${folder}/receipt`,
+]);
 
 const keysOf = <Key extends string>(table: Readonly<Record<Key, unknown>>): readonly Key[] =>
   Object.keys(table) as Key[];
 
-/** The readers take turns, so a few seeds meet them all. */
-export function readerOf(seed: number): Reader {
-  const all = keysOf(readers);
-  return all[seed % all.length] as Reader;
+function drawOutline(seed: number): Outline {
+  const prng = new Prng(seed).fork().fork();
+  const some = <Kind extends string>(table: Readonly<Record<Kind, unknown>>, least: number, most: number) =>
+    Array.from({ length: prng.between(least, most) }, () => prng.pick(keysOf(table)));
+  const allReaders = keysOf(readers);
+  return {
+    // The readers take turns, so a few seeds meet them all.
+    reader: allReaders[seed % allReaders.length] as Reader,
+    kept: some(ownDocuments, 3, 6),
+    sent: [
+      ...some(movesAgainstDocument, 3, 8),
+      ...some(forgeries, 1, 3),
+      ...some(unhashedBytes, 0, 2),
+      ...some(looseEvidence, 0, 3),
+    ],
+  };
 }
 
 const HONEST_UNITS = ['audited', 'unaudited', 'auditedElsewhere'] as const;
@@ -64,23 +85,21 @@ function unitsFor(reader: Reader): Pick<Party, 'honestUnits' | 'stolenUnits'> {
   };
 }
 
-async function generateDocuments(world: World, reader: Reader, prng: Prng): Promise<readonly KeptDocument[]> {
+async function generateDocuments(
+  world: World,
+  { reader, kept }: Outline,
+  prng: Prng,
+): Promise<readonly KeptDocument[]> {
   const party = { ...unitsFor(reader), world, prng, shop: new Workshop(world) };
-  const stems = new Set(Array.from({ length: 7 }, () => `${prng.pick(FOLDERS)}/${prng.pick(NAMES)}`));
+  const freeStems = new Set(STEMS);
   const earlier: KeptDocument[] = [];
-  for (const stem of stems) {
-    const kind = prng.pick(keysOf(ownDocuments));
+  for (const kind of kept) {
+    const stem = prng.pick([...freeStems]);
+    freeStems.delete(stem);
     earlier.push({ ...(await ownDocuments[kind]({ ...party, stem, earlier })), kind });
   }
   return earlier;
 }
-
-const drawKinds = (prng: Prng): readonly MoveKind[] => [
-  ...Array.from({ length: prng.between(3, 8) }, () => prng.pick(keysOf(movesAgainstDocument))),
-  ...Array.from({ length: prng.between(1, 3) }, () => prng.pick(keysOf(forgeries))),
-  ...Array.from({ length: prng.between(0, 2) }, () => prng.pick(keysOf(unhashedBytes))),
-  ...Array.from({ length: prng.between(0, 3) }, () => prng.pick(keysOf(looseEvidence))),
-];
 
 /** A forgery has a folder to itself, so that the other moves do not spoil it. */
 function drawPlace(prng: Prng, kind: MoveKind, target: KeptDocument, position: number): string {
@@ -89,20 +108,27 @@ function drawPlace(prng: Prng, kind: MoveKind, target: KeptDocument, position: n
   return prng.pick(['sent', 'sent.zip', `${home}/sent`, `${home}/sent.zip`]);
 }
 
-/**
- * @param leavesOut the sender leaves out all loose evidence, and certificates of his tokens. All else stays
- * as it is.
- */
-export async function generateScene(world: World, seed: number, { leavesOut = false } = {}): Promise<Scene> {
-  const reader = readerOf(seed);
+interface SceneOptions {
+  /** The sender leaves out all loose evidence, and certificates of his tokens. All else stays as it is. */
+  readonly leavesOut?: boolean | undefined;
+  /** Keeps a scene as it is when the generator gains a move. By default the seed draws the outline. */
+  readonly outline?: Outline | undefined;
+}
+
+export async function generateScene(
+  world: World,
+  seed: number,
+  { leavesOut = false, outline = drawOutline(seed) }: SceneOptions = {},
+): Promise<Scene> {
+  const { reader } = outline;
   const prng = new Prng(seed);
-  const documents = await generateDocuments(world, reader, prng.fork());
+  const documents = await generateDocuments(world, outline, prng.fork());
   const stripping = prng.fork();
   const shop = new Workshop(world, (): Carried => (leavesOut ? stripping.pick(['unit', 'none']) : 'chain'));
   // Moves add up only if several aim at one document.
   const targets = [prng.pick(documents), prng.pick(documents)];
   const sent: SentMove[] = [];
-  for (const [position, kind] of drawKinds(prng).entries()) {
+  for (const [position, kind] of outline.sent.entries()) {
     const target = prng.pick(targets);
     const place = drawPlace(prng, kind, target, position);
     const move = await moves[kind]({ ...unitsFor(reader), world, prng: prng.fork(), shop, target });
@@ -146,6 +172,13 @@ export function truthOf(scene: Scene): ReadonlyMap<string, Contents> {
   const files = Object.entries(folderOf(scene));
   return new Map([...files, ...files.flatMap(([path, { entries = {} }]) => within(path, entries))]);
 }
+
+const holds = (path: string, file: string): boolean => file === path || file.startsWith(`${path}/`);
+
+/** The document or the move to which the file of a line belongs. */
+export const originOf = ({ documents, sent }: Scene, file: string): KeptDocument | SentMove | undefined =>
+  documents.find(({ files }) => keysOf(files).some((path) => holds(path, file))) ??
+  sent.find(({ place, files }) => keysOf(files).some((name) => holds(`${place}/${name}`, file)));
 
 export function describe({ reader, documents, sent }: Scene): readonly string[] {
   const describeOwn = ({ kind, files, stamps }: KeptDocument): string => {
