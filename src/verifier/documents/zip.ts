@@ -76,13 +76,15 @@ const withSlashes = (name: string): string => name.replaceAll('\\', '/');
 /**
  * The names under which programs unpack an entry, the best first. An extra field may give the name in UTF-8
  * (APPNOTE §4.6.9), and its checksum shows whether a program has renamed the file since. Many programs ignore
- * that field, and many end a name at a zero byte.
+ * that field, some take the last of several, and many end a name at a zero byte.
  */
 function namesOf({ name, extra }: Pick<Entry, 'name' | 'extra'>): readonly string[] {
-  const field = extraField(extra, UNICODE_PATH);
-  const hasUnicode = field.length > 5 && field[0] === 1 && numberAt(field, 1, 4) === crc32(name);
-  const names = [...(hasUnicode ? [new TextDecoder().decode(field.subarray(5))] : []), decodeName(name)];
-  return names.flatMap((one) => [one.split('\0', 1)[0] ?? '', one]).map(withSlashes);
+  const inUnicode = extraFields(extra, UNICODE_PATH)
+    .filter((field) => field.length > 5 && field[0] === 1 && numberAt(field, 1, 4) === crc32(name))
+    .map((field) => new TextDecoder().decode(field.subarray(5)));
+  return [...inUnicode, decodeName(name)]
+    .flatMap((one) => [one.split('\0', 1)[0] ?? '', one])
+    .map(withSlashes);
 }
 
 /** No name may hide a file that some program unpacks as a document. */
@@ -141,7 +143,7 @@ function readEntries(directory: Uint8Array): readonly Entry[] {
     let widened = 0;
     const wideField = (offset: number): number =>
       field(offset, 4) === IN_EXTRA
-        ? numberAt(extraField(extra, ZIP_64), 8 * widened++, 8)
+        ? numberAt(extraFields(extra, ZIP_64)[0] ?? new Uint8Array(), 8 * widened++, 8)
         : field(offset, 4);
     entries.push({
       name: directory.subarray(at + CENTRAL.length, nameEnd),
@@ -161,13 +163,14 @@ function readEntries(directory: Uint8Array): readonly Entry[] {
 }
 
 /** A missing field is an empty one. */
-function extraField(extra: Uint8Array, id: number): Uint8Array {
+function extraFields(extra: Uint8Array, id: number): readonly Uint8Array[] {
+  const fields: Uint8Array[] = [];
   for (let at = 0; at + 4 <= extra.length;) {
     const end = at + 4 + numberAt(extra, at + 2, 2);
-    if (numberAt(extra, at, 2) === id) return extra.subarray(at + 4, end);
+    if (numberAt(extra, at, 2) === id) fields.push(extra.subarray(at + 4, end));
     at = end;
   }
-  return extra.subarray(0, 0);
+  return fields;
 }
 
 async function unpack(source: ByteSource, entry: Entry, maxBytes: number): Promise<Uint8Array> {

@@ -47,6 +47,9 @@ export class AppendedBytes {
     const head = latin1Of(await file.read(0, 1_024));
     if (head.includes('/Linearized') && Number(/\/L\s+(\d+)/.exec(head)?.[1]) === after.end)
       throw ambiguous('the stamped revision states the later length');
+    // A viewer looks no further for the last revision. It then repairs the file, and may choose an object that was replaced.
+    if (!latin1Of(await file.read(after.end - 1_024, after.end)).includes('startxref'))
+      throw ambiguous('too much white space after the last revision');
     const ends = new Map<number, number>();
     for (const [index, section] of after.sections.slice(0, -before.sections.length).entries())
       for (const { start, end } of await this.#spansOf(section, index))

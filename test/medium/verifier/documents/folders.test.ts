@@ -186,6 +186,15 @@ const folders: readonly (readonly [string, Files, string])[] = [
     'x.zip/a.pdf unreadable',
   ],
   [
+    'a ZIP file whose second Unicode path has another ending',
+    {
+      'x.zip': zipOf([
+        ['a.pdf', pdf, Buffer.concat(['a.pdf', 'a.htm'].map((name) => unicodePathField('a.pdf', name)))],
+      ]),
+    },
+    'x.zip/a.pdf unreadable',
+  ],
+  [
     'a ZIP file with a zero byte in a name',
     { 'x.zip': zipOf([['a.htm\0.pdf', pdf]]) },
     'x.zip/a.htm unreadable',

@@ -39,7 +39,7 @@ export const withEntries = (dictionary: string, entries: string): string =>
 const lastMatch = (text: string, pattern: RegExp): string | undefined =>
   [...text.matchAll(pattern)].at(-1)?.[1];
 const sizeOf = (text: string): number => Number(lastMatch(text, /\/Size (\d+)/g) ?? 1);
-const objectIn = (text: string, number: number): string =>
+export const objectIn = (text: string, number: number): string =>
   lastMatch(text, new RegExp(`\\n${number} 0 obj\\n(.*?)\\nendobj`, 'gs')) ?? '';
 
 export const newPdf = (objects: Objects, options: RevisionOptions = {}): Buffer =>

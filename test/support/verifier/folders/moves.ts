@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { explicit, octetString } from '#base/der.js';
 import { fieldAt, withFields } from '../../answers/adding-up/der-fields.js';
-import { appendRevision, pdfText, stream, withAmountChanged } from '../documents/pdf-updates.js';
+import { appendRevision, objectIn, pdfText, stream, withAmountChanged } from '../documents/pdf-updates.js';
 import { attribute, signatureOver } from '../documents/signatures.js';
 import { unicodePathField, zipOf } from '../documents/zip.js';
 import {
@@ -264,6 +264,11 @@ export const unhashedBytes = {
     const bytes = appendRevision((await oldPdf(sender)).bytes, copy, { trailer });
     return { files: { 'contract.pdf': revised(bytes, days.forged) } };
   },
+  'an undone edit, and so much padding that viewers repair the PDF': async (sender) => {
+    const { bytes } = await oldPdf(sender);
+    const undone = appendRevision(withAmountChanged(bytes), { 4: objectIn(pdfText(bytes), 4) });
+    return { files: { 'contract.pdf': revised(Buffer.concat([undone, Buffer.alloc(2_000)]), days.forged) } };
+  },
   'a ZIP entry with another local name': async (sender) => {
     const pdf = await pdfWithNewText(sender);
     const zip = zipOf([['a.pdf.htm', pdf.bytes]]);
@@ -277,6 +282,11 @@ export const unhashedBytes = {
     const pdf = await pdfWithNewText(sender);
     const zip = zipOf([['a.htm', pdf.bytes, unicodePathField('a.htm', 'a.pdf')]]);
     return packedUnderTwoNames(zip, pdf, 'a.pdf', 'a.htm');
+  },
+  'a ZIP entry with two Unicode paths': async (sender) => {
+    const pdf = await pdfWithNewText(sender);
+    const paths = ['a.pdf', 'a.htm'].map((name) => unicodePathField('a.pdf', name));
+    return packedUnderTwoNames(zipOf([['a.pdf', pdf.bytes, Buffer.concat(paths)]]), pdf, 'a.pdf', 'a.htm');
   },
   'a ZIP entry with a zero byte in its name': async (sender) => {
     const pdf = await pdfWithNewText(sender);

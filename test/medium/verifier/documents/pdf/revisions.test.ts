@@ -396,6 +396,8 @@ test('every byte after a stamp must belong to a revision that builds on it', asy
   const update = pdfText(appendRevision(stamped, { 16: '(new)' }).subarray(stamped.length));
   const cases: readonly (readonly [Buffer, RegExp])[] = [
     [followedBy('\r\n\0\0 '.repeat(500)), /^unchanged: $/],
+    [followedBy(update + '\0'.repeat(900)), /^unchanged: $/],
+    [followedBy(update + ' '.repeat(1_024)), /too much white space/],
     [appendRevision(followedBy('% A writer 1.0\n'), {}), /^unchanged: $/],
     [followedBy('x'), /not the end of a revision/],
     [followedBy(update.slice(0, -9)), /not the end of a revision/],
