@@ -8,7 +8,7 @@ import { readResponse } from '#agent/core/tokens.js';
 import { shellQuote } from '#base/safe-text.js';
 import { clusterSource } from '#operations/auditor/evidence/source.js';
 import { answerToken } from '#evidence/answer/explain-token.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import { logGatherer } from '#operations/auditor/evidence/log-gatherer.js';
 import { unitsInCluster } from '#operations/auditor/evidence/unit-directory.js';
 import type { Narration } from '#console/view/lab/api.js';
@@ -101,8 +101,8 @@ async function answerFor({ cluster, trust }: Laboratory, pdf: Uint8Array): Promi
     (client) => clusterSource(connection, client),
     trust,
   );
-  const judge: Judge = async (token) => answerToken([{ log: await log.gather(token) }]);
+  const askTaas: AskTaas = async (token) => answerToken([{ log: await log.gather(token) }]);
   const file = { name: 'invoice.pdf', open: () => Promise.resolve(bytesSource(pdf)) };
-  const { value: checked } = await checkFolder(await openFolder([file]), judge, {}).next();
+  const { value: checked } = await checkFolder(await openFolder([file]), askTaas, {}).next();
   return checked?.result ? shownResult(checked.result) : 'noStamp';
 }

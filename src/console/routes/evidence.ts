@@ -9,7 +9,7 @@ import {
 } from '#operations/auditor/evidence/source.js';
 import { unitsInCluster } from '#operations/auditor/evidence/unit-directory.js';
 import { UnitHolders } from '#operations/auditor/evidence/unit-holders.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
 import { bidiIsolate, bilingual, joinSentences } from '#evidence/messages/text.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { readInstant } from '#platform/files/written-instant.js';
@@ -142,7 +142,7 @@ async function fetchOfMaker(
     return (await holders.evidenceFor(query.token)) ?? named;
   } catch (error) {
     // Without the index, the page's device is all that can be asked.
-    if (error instanceof JudgeNotReady) return named;
+    if (error instanceof EvidenceNotReady) return named;
     throw error;
   }
 }

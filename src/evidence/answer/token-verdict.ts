@@ -70,16 +70,16 @@ export const aboutToken = ({
   ...about
 }: AboutToken & Partial<SourceOutcome>): AboutToken => about;
 
-/** What a judge may offer beside its answers. */
-export interface JudgeHints {
-  /** Whether a unit in the evidence signed the token. A slow judge offers this, and is then spared the tokens outside the period. */
+/** What evidence that is slow to gather may offer. */
+export interface GatherHints {
+  /** Whether a unit in the evidence signed the token. No evidence is then gathered for its tokens outside the period. */
   readonly knowsSigner?: (token: TimeStampToken) => Promise<boolean>;
-  /** Announces the tokens that will be judged next, so that a judge can fetch their evidence together. No answer may depend on it. */
+  /** Announces the tokens that will be asked about next, so that their evidence can be fetched together. No answer may depend on it. */
   readonly expect?: (tokens: readonly TimeStampToken[]) => void;
 }
 
-/** Gives a check of documents the verdict for each token. */
-export interface Judge extends JudgeHints {
+/** Gathers the facts of all TAAs about a token, and gives the verdict that `decideToken` makes of them. */
+export interface AskTaas extends GatherHints {
   /** Must verify the token's signature. @returns null if no unit in the evidence signed it */
   (token: TimeStampToken, bytes: Uint8Array): Verdict | null | Promise<Verdict | null>;
 }

@@ -11,7 +11,7 @@
  */
 
 import { isCovered } from '#evidence/moment/rules/answer.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import { countStamps, lendable, mayBorrow, type Candidate } from './concluding/counting.js';
 import {
@@ -60,22 +60,22 @@ export const deservesProof = ({ result }: CheckedDocument): boolean =>
 
 /**
  * Yields each document with its result. Documents with a stamp beside them come first.
- * @throws only what `judge` throws
+ * @throws only what `askTaas` throws
  */
 export async function* checkFolder(
   folder: Folder,
-  judge: Judge,
+  askTaas: AskTaas,
   options: CheckOptions,
   isUnfetched?: IsUnfetched,
 ): AsyncGenerator<CheckedDocument, void> {
   const matches = folder.matches ?? (await matchFolder(folder, options.onProgress));
   const found = new FolderStamps(folder, matches, options);
-  const check = new FolderCheck(matches, judge, options, isUnfetched);
+  const check = new FolderCheck(matches, askTaas, options, isUnfetched);
   const willBeJudged = (stamp: FoundStamp): boolean =>
     hasClockJudged(stamp) && !isOutside(stamp.time, options);
   // The second list is known only once the first is done.
   for (const documents of [found.documents(), check.uncountedStampFiles(found)])
-    for await (const document of lookAhead(documents, judge, willBeJudged)) {
+    for await (const document of lookAhead(documents, askTaas, willBeJudged)) {
       const checked = await check.checkDocument(document);
       if (checked !== null) yield checked;
     }
@@ -89,7 +89,7 @@ type ZipStamps = readonly (StampFinding & FoundStamp)[];
 
 class FolderCheck {
   readonly #matches: Matches;
-  readonly #knowsSigner: Judge['knowsSigner'];
+  readonly #knowsSigner: AskTaas['knowsSigner'];
   readonly #judge: StampJudge;
   readonly #period: PeriodOptions;
   readonly #now: JudgeOptions['now'];
@@ -102,10 +102,15 @@ class FolderCheck {
   /** Those of the last stamped ZIP file, which its files follow. */
   #stampsOfZip: ZipStamps = [];
 
-  constructor(matches: Matches, judge: Judge, options: CheckOptions, isUnfetched: IsUnfetched | undefined) {
+  constructor(
+    matches: Matches,
+    askTaas: AskTaas,
+    options: CheckOptions,
+    isUnfetched: IsUnfetched | undefined,
+  ) {
     this.#matches = matches;
-    this.#knowsSigner = judge.knowsSigner;
-    this.#judge = new StampJudge(judge, options);
+    this.#knowsSigner = askTaas.knowsSigner;
+    this.#judge = new StampJudge(askTaas, options);
     this.#period = options;
     this.#now = options.now;
     this.#isUnfetched = isUnfetched;
@@ -157,7 +162,7 @@ class FolderCheck {
     }
   }
 
-  /** Whether all stamps of the document were compared, and the evidence knows their TSAs. Only a slow judge says so. */
+  /** Whether all stamps of the document were compared, and the evidence knows their TSAs. Only slow evidence says so. */
   async #areKnown({ findings, links }: FileWithStamps): Promise<boolean> {
     if (links.length >= MAX_SIGNATURES) return false;
     for (const { token } of findings.filter(isStamp))

@@ -4,17 +4,17 @@ import { decideToken, hasServed, isOnRecord, keysAtStake } from '#evidence/answe
 import { answerToken } from '#evidence/answer/explain-token.js';
 import type { TaaFacts } from '#evidence/answer/taa-facts.js';
 import type { Theft } from '#evidence/moment/doubts/theft.js';
-import type { TaaName, Judge, JudgeHints } from '#evidence/answer/token-verdict.js';
+import type { TaaName, AskTaas, GatherHints } from '#evidence/answer/token-verdict.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 
 export interface TokenEvidence {
-  readonly judge: Judge;
+  readonly askTaas: AskTaas;
   /** What a proof file must hold to give the same verdict. */
   readonly partsFor: (token: TimeStampToken, bytes: Uint8Array) => Promise<readonly Uint8Array[]>;
 }
 
 /** All the evidence of one TAA, from whatever source. */
-export interface TaaEvidence extends JudgeHints, Pick<TokenEvidence, 'partsFor'> {
+export interface TaaEvidence extends GatherHints, Pick<TokenEvidence, 'partsFor'> {
   readonly taa: TaaName;
   readonly gather: (token: TimeStampToken, bytes: Uint8Array) => Promise<TaaFacts>;
   /** @param key SHA-256 of the key of a unit */
@@ -39,9 +39,9 @@ export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
       }
     return all;
   };
-  const judge: Judge = async (token, bytes) => answerToken(await gatherAll(token, bytes));
+  const askTaas: AskTaas = async (token, bytes) => answerToken(await gatherAll(token, bytes));
   const logs = taas.filter(({ knowsSigner }) => knowsSigner !== undefined);
-  const hints: JudgeHints = {
+  const hints: GatherHints = {
     knowsSigner: async (token) =>
       (await Promise.all(logs.map(async (log) => log.knowsSigner?.(token)))).includes(true),
     expect: (tokens) => {
@@ -63,7 +63,7 @@ export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
   };
   const [only] = taas.length === 1 ? taas : [];
   return {
-    judge: logs.length === 0 ? judge : Object.assign(judge, hints),
+    askTaas: logs.length === 0 ? askTaas : Object.assign(askTaas, hints),
     partsFor: only?.partsFor ?? partsFor,
   };
 }

@@ -7,8 +7,8 @@
 import { contentKey } from '#base/caches/remember.js';
 import type { TaiNs } from '#base/time/types.js';
 import { isYes } from '#evidence/moment/rules/answer.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import { checkOwnSignature } from '#evidence/token/signed-by.js';
 import type { Candidate } from './concluding/counting.js';
 import type { FoundStamps } from './document-stamps.js';
@@ -39,15 +39,15 @@ export interface JudgeOptions {
   readonly certificates?: CertificateGatherer;
 }
 
-/** Its methods throw only what the judge throws. */
+/** Its methods throw only what `askTaas` throws. */
 export class StampJudge {
-  readonly #judge: Judge;
+  readonly #askTaas: AskTaas;
   readonly #options: JudgeOptions;
   /** By the hash of the token's bytes, so that the answers keep no token in memory. */
   readonly #tokens = new Map<string, Promise<AskedToken>>();
 
-  constructor(judge: Judge, options: JudgeOptions = {}) {
-    this.#judge = judge;
+  constructor(askTaas: AskTaas, options: JudgeOptions = {}) {
+    this.#askTaas = askTaas;
     this.#options = options;
   }
 
@@ -124,23 +124,26 @@ export class StampJudge {
   async #noteToken(finding: StampFinding, asked: Map<Stamp, AskedToken>): Promise<StampFinding> {
     if (!isStamp(finding) || !hasClockJudged(finding)) return finding;
     try {
-      asked.set(finding, await cached(this.#tokens, contentKey(finding.bytes), () => this.#askTaas(finding)));
+      asked.set(
+        finding,
+        await cached(this.#tokens, contentKey(finding.bytes), () => this.#askAbout(finding)),
+      );
       return finding;
     } catch (error) {
-      if (!(error instanceof JudgeNotReady)) throw error;
+      if (!(error instanceof EvidenceNotReady)) throw error;
       const { reasons } = error;
       if (isWithoutDocument(finding)) return { ...finding, remarks: reasons };
       return { ...finding, fault: { answer: 'cannotTell', reasons } };
     }
   }
 
-  async #askTaas({ token, bytes }: Stamp): Promise<AskedToken> {
-    const ofTaas = await this.#judge(token, bytes);
+  async #askAbout({ token, bytes }: Stamp): Promise<AskedToken> {
+    const ofTaas = await this.#askTaas(token, bytes);
     if (ofTaas !== null && ofTaas.isSignerUnknown !== true) return { isSignerKnown: true, ofTaas };
     const signature = checkOwnSignature(token);
     const isSound = signature === 'sound' || signature === 'noCertificate';
     // Only the log of a subscriber knows a signer, and still gives no verdict.
-    const isOwnUnit = isSound && (await this.#judge.knowsSigner?.(token)) === true;
+    const isOwnUnit = isSound && (await this.#askTaas.knowsSigner?.(token)) === true;
     return { isSignerKnown: false, ofTaas, signature, isOwnUnit };
   }
 }

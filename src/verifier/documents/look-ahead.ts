@@ -1,16 +1,16 @@
 /** Examines documents before their tokens are judged, so that the evidence of many tokens can be fetched at once from a cluster or a web server. */
 
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import type { FileWithStamps } from './folder-stamps.js';
 import { isStamp, type FoundStamp } from './stamp.js';
 
-/** The judge knows of two batches, so that it can fetch for the second while it judges the first. */
+/** Two batches are announced, so that the second is fetched while the first is judged. */
 const BATCH_DOCUMENTS = 256;
 
 /** Yields the same documents in the same order. @param isWanted must hold only for a stamp that will be judged, because a server may learn of its hour */
 export async function* lookAhead(
   documents: AsyncIterable<FileWithStamps>,
-  { expect }: Judge,
+  { expect }: AskTaas,
   isWanted: (stamp: FoundStamp) => boolean,
 ): AsyncGenerator<FileWithStamps, void> {
   if (expect === undefined) {

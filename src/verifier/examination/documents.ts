@@ -6,7 +6,7 @@
 import { hexOf } from '#base/bytes.js';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '#base/time/types.js';
-import type { Judge, JudgeHints } from '#evidence/answer/token-verdict.js';
+import type { AskTaas, GatherHints } from '#evidence/answer/token-verdict.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
@@ -75,11 +75,12 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
     certificates,
     acceptsUnaudited: request.acceptsUnaudited ?? taas.length === 0,
   };
-  const judge = request.isUnfetched === undefined ? ofTaas.judge : withFetchingHints(ofTaas.judge, evidence);
+  const askTaas =
+    request.isUnfetched === undefined ? ofTaas.askTaas : withFetchingHints(ofTaas.askTaas, evidence);
   /** The hexadecimal hash of each token, also of one that lies outside the period. */
   const tokens = new Set<string>();
   async function* documents(): AsyncGenerator<CheckedDocument, void> {
-    for await (const document of checkFolder(folder, judge, options, request.isUnfetched)) {
+    for await (const document of checkFolder(folder, askTaas, options, request.isUnfetched)) {
       for (const { token } of document.stamps) tokens.add(hexOf(tokenHash(token)));
       yield document;
     }
@@ -104,16 +105,16 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
 }
 
 /** Lets the evidence fetch the lists of the next tokens together, and spares the server the hours of documents outside the period. */
-function withFetchingHints(judge: Judge, evidence: FileEvidence): Judge {
-  const hints: JudgeHints = {
+function withFetchingHints(askTaas: AskTaas, evidence: FileEvidence): AskTaas {
+  const hints: GatherHints = {
     expect: (tokens) => {
       evidence.expectNext(tokens);
-      judge.expect?.(tokens);
+      askTaas.expect?.(tokens);
     },
     knowsSigner: async (token) =>
-      (await evidence.knowsSigner(token)) || (await judge.knowsSigner?.(token)) === true,
+      (await evidence.knowsSigner(token)) || (await askTaas.knowsSigner?.(token)) === true,
   };
-  return Object.assign((token: TimeStampToken, bytes: Uint8Array) => judge(token, bytes), hints);
+  return Object.assign((token: TimeStampToken, bytes: Uint8Array) => askTaas(token, bytes), hints);
 }
 
 const namesOf = (files: readonly DocumentFile[]): readonly string[] => files.map(({ name }) => name);

@@ -5,7 +5,7 @@ import { decideToken } from '#evidence/answer/decide/token.js';
 import { isUnrelated } from '#evidence/answer/outcome.js';
 import type { EvidenceFacts, TaaFacts } from '#evidence/answer/taa-facts.js';
 import { isTheftOf, type Theft } from '#evidence/moment/doubts/theft.js';
-import type { JudgeHints, TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { GatherHints, TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
 import type { FromLog } from '#evidence/moment/index.js';
 import type { TaaPool } from '#evidence/proof/taa-pools.js';
@@ -14,7 +14,7 @@ import type { TaaEvidence } from '../documents/combine-taas.js';
 import type { FilesOfTaa } from './file-evidence.js';
 
 /** The log of a running cluster, or a copy of it. */
-export interface Log extends Required<JudgeHints> {
+export interface Log extends Required<GatherHints> {
   readonly gather: (token: TimeStampToken) => Promise<EvidenceFacts>;
   readonly fetch: (token: TimeStampToken) => Promise<FromLog>;
   readonly doubts: () => Promise<readonly Doubt[]>;

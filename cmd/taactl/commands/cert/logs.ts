@@ -1,7 +1,7 @@
 /** Opens the audit log for `taactl cert get`: a running cluster's log, or a copy. The code that reads a log is loaded only when it is needed. */
 
 import type { Language } from '#base/language.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
 import { joinClauses } from '#evidence/messages/text.js';
 import { unitNotHeld } from '#evidence/answer/explain-token.js';
 import { asClauses } from '#evidence/messages/render.js';
@@ -89,7 +89,7 @@ export async function fetchMoment(
 
 /** The earlier units are needed only to find the device, so a user who knows the device can do without them. */
 function throwWithAdvice(error: unknown, language: Language): never {
-  if (!(error instanceof JudgeNotReady)) throw error;
+  if (!(error instanceof EvidenceNotReady)) throw error;
   const { cause, reasons } = error;
   if (cause instanceof RpcError && cause.reason === 'CATCHING_UP')
     throw new RpcError('CATCHING_UP', `${cause.detail}; until then, ${nameTheDevice.en}`);

@@ -2,7 +2,7 @@
 
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
 import { untranslated, type Bilingual, type Line } from '#evidence/messages/text.js';
 import { asClauses } from '#evidence/messages/render.js';
 import { ProofError } from '#operations/auditor/evidence/leaf-proof.js';
@@ -72,7 +72,7 @@ export class CheckDetails {
 }
 
 function explainFailure(error: unknown): Bilingual | null {
-  if (error instanceof JudgeNotReady) return asClauses(error.reasons, 'holder');
+  if (error instanceof EvidenceNotReady) return asClauses(error.reasons, 'holder');
   const isOfLog = error instanceof RpcError || error instanceof CliError || error instanceof ProofError;
   return isOfLog ? untranslated(error.message) : null;
 }

@@ -8,7 +8,7 @@ import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
 import { codeOf, messageOf } from '#base/thrown.js';
 import { writeKeepingMode } from '#platform/files/atomic-file.js';
 import type { TaiNs } from '#base/time/types.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
 import { bilingual, untranslated, type Bilingual } from '#evidence/messages/text.js';
 import { asClauses, explainRefusal } from '#evidence/messages/render.js';
 import { cannotProveCurrent } from '#evidence/messages/sentences/covered.js';
@@ -108,7 +108,7 @@ async function saveProof(
   try {
     for (const { token, bytes } of stamps) entries.push({ token, files: await partsFor(token, bytes) });
   } catch (error) {
-    if (error instanceof JudgeNotReady) return failed(asClauses(error.reasons, 'holder'));
+    if (error instanceof EvidenceNotReady) return failed(asClauses(error.reasons, 'holder'));
     throw error;
   }
   const old = possiblyOld();

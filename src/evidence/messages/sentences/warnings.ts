@@ -1,4 +1,4 @@
-/** The sentences that have no reason code: the warnings about a document, and the text from a caller's own function that judges tokens (`Judge`). */
+/** The sentences that have no reason code: the warnings about a document. */
 
 import { bidiIsolate, bilingual, counted } from '../text.js';
 import { partNames } from './files.js';

@@ -1,6 +1,6 @@
 /** Distinguishes the errors that mean "the log has no evidence for this token" from those that end a run of `taactl check`. */
 
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -25,9 +25,9 @@ export const isIndexAwaited = (error: unknown): error is RpcError =>
   isCatchingUp(error) && isWorthRepeating(error);
 
 /** @param refusal of nodes that are still building their index */
-export function needsIndex(refusal: RpcError): JudgeNotReady {
+export function needsIndex(refusal: RpcError): EvidenceNotReady {
   const progress = indexProgressIn(refusal) ?? refusal.detail;
-  return new JudgeNotReady([{ code: 'INDEX_NOT_READY', progress }, { code: 'CHECK_AGAIN_LATER' }], {
+  return new EvidenceNotReady([{ code: 'INDEX_NOT_READY', progress }, { code: 'CHECK_AGAIN_LATER' }], {
     cause: refusal,
   });
 }

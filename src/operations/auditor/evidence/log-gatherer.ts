@@ -11,7 +11,7 @@ import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { bareOutcome, forgedToken, summariseMoment, type SourceOutcome } from '#evidence/answer/outcome.js';
 import type { EvidenceFacts } from '#evidence/answer/taa-facts.js';
-import type { JudgeHints } from '#evidence/answer/token-verdict.js';
+import type { GatherHints } from '#evidence/answer/token-verdict.js';
 import type { FromLog } from '#evidence/moment/index.js';
 import {
   decodeTokenListsFile,
@@ -40,14 +40,14 @@ const RETRY: RetryRule = {
 /** The details and the proof of a document need the evidence of its tokens again, just after the check. */
 const MAX_RECENT_TOKENS = 16;
 
-export interface LogGatherer extends Required<JudgeHints> {
+export interface LogGatherer extends Required<GatherHints> {
   readonly gather: (token: TimeStampToken) => Promise<EvidenceFacts>;
   /** The files that `taactl cert get --token` would write, and the lists under their anchors; none if the log has no evidence for the token. */
   readonly fetch: (token: TimeStampToken) => Promise<FromLog>;
 }
 
 /**
- * The gatherer throws JudgeNotReady if a token needs the index that the nodes are still building, or a scan that has failed. It throws an
+ * The gatherer throws EvidenceNotReady if a token needs the index that the nodes are still building, or a scan that has failed. It throws an
  * RpcError if the cluster stays out of reach, and a CliError or ProofError if the log is damaged. `trust` must be of the log's own genesis.
  * @param now the reader's present time, against which the evidence in a copy of the log ages; absent for a running cluster
  */

@@ -3,7 +3,7 @@
  * the state. The earlier ones, such as a replaced or a stolen unit, must be sought in the log.
  */
 
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { matchUnit } from '#evidence/moment/unit-match.js';
 import { unitCertificatesIn } from '#evidence/moment/units.js';
@@ -38,7 +38,7 @@ export interface UnitDirectory<Device> {
    * Present if the directory has only the present units. The first call seeks the earlier ones, and later calls give the same result.
    * @returns the directory of all units, or why it is not to be had: the nodes are still building their index, or the scan of a copy failed
    */
-  readonly withEarlierUnits?: () => Promise<UnitDirectory<Device> | JudgeNotReady>;
+  readonly withEarlierUnits?: () => Promise<UnitDirectory<Device> | EvidenceNotReady>;
   /** Present for a subscriber, who sees only its own devices. Another subscriber may have had any of the units at another time. */
   readonly isPartial?: true;
   /** A list of units is erased or cannot be found, so a device may have had any of the units unseen. */
@@ -53,7 +53,7 @@ export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirecto
     ...(await readDirectory(clients, [...clients, ...earlier], reader)),
     ...(reader.isPartial && { isPartial: true }),
   });
-  const seekAll = async (): Promise<UnitDirectory<Client> | JudgeNotReady> => {
+  const seekAll = async (): Promise<UnitDirectory<Client> | EvidenceNotReady> => {
     try {
       return await read(reader.isPartial ? await ownUnitLists(access) : await unitListsInIndex(reader));
     } catch (error) {
@@ -64,7 +64,7 @@ export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirecto
   const withEarlierUnits = memoize(seekAll);
   // The first such question of a subscriber can make a node search its whole history, so it waits until a token needs the answer.
   const all = reader.isPartial ? null : await withEarlierUnits();
-  if (all !== null && !(all instanceof JudgeNotReady)) return all;
+  if (all !== null && !(all instanceof EvidenceNotReady)) return all;
   return { ...(await read([])), withEarlierUnits };
 }
 
@@ -86,7 +86,7 @@ export async function unitsInCopy(
   );
   const directory = await readDirectory(devices, listed, log);
   if (devices.every(({ earlierUnits }) => earlierUnits !== undefined)) return directory;
-  const scan = async (): Promise<UnitDirectory<NamedDevice> | JudgeNotReady> => {
+  const scan = async (): Promise<UnitDirectory<NamedDevice> | EvidenceNotReady> => {
     observer?.onStart();
     try {
       const earlier = await unitListsInLeaves(log, observer?.onProgress);
@@ -94,7 +94,7 @@ export async function unitsInCopy(
     } catch (error) {
       // The tokens of the present units need only the records of their own time, which may be intact.
       observer?.onFailure(error);
-      return new JudgeNotReady([{ code: 'LOG_UNREADABLE' }], { cause: error });
+      return new EvidenceNotReady([{ code: 'LOG_UNREADABLE' }], { cause: error });
     }
   };
   return { ...directory, withEarlierUnits: memoize(scan) };

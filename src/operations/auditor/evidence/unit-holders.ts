@@ -4,7 +4,7 @@
  */
 
 import { sha256 } from '#base/crypto.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
 import { isTheftOf } from '#evidence/moment/doubts/theft.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
@@ -50,7 +50,7 @@ export class UnitHolders<Device> {
    * The evidence of the device, or the group, that had the token's unit at its moment. If no device had the unit then, the evidence of
    * another holder shows that.
    * @returns null if the caller can see no device that may have made the token
-   * @throws JudgeNotReady if the earlier units are needed and not to be had; CliError if devices shared the unit without a recorded group,
+   * @throws EvidenceNotReady if the earlier units are needed and not to be had; CliError if devices shared the unit without a recorded group,
    *   as before state machine version 8; whatever `evidenceOfMoment` throws
    */
   async evidenceFor(token: TimeStampToken): Promise<MomentEvidence | null> {
@@ -103,10 +103,10 @@ export class UnitHolders<Device> {
       source.expect?.(tokens.filter((token) => this.known(token).includes(source)));
   }
 
-  /** All holders. @throws JudgeNotReady */
+  /** All holders. @throws EvidenceNotReady */
   async #ever(token: TimeStampToken): Promise<readonly EvidenceSource[]> {
     const complete = (await this.#first.withEarlierUnits?.()) ?? null;
-    if (complete instanceof JudgeNotReady) throw complete;
+    if (complete instanceof EvidenceNotReady) throw complete;
     if (complete !== this.#complete) {
       this.#complete = complete;
       // The other tokens of a removed unit can now share one search too.

@@ -28,7 +28,7 @@ export interface LinkReport {
   readonly obstacle?: ClockObstacle;
   /** Of the sender's sessions; null if it has none. */
   readonly reach: ReachTally | null;
-  /** Of the sender's sessions; absent if none is closed, and from a node of 0.17.0. */
+  /** Of the sender's sessions; absent if none is closed. */
   readonly closures?: Closures;
 }
 
@@ -49,7 +49,6 @@ export function encodeLinkReport(report: LinkReport): Uint8Array {
     for (const [node, { reached, failed }] of reach.nodes)
       lines.push(`reach: ${node} ${reached} ${failed}\n`);
   }
-  // These lines come last, because a node of 0.17.0 reads only the first 4,000 bytes.
   for (const [code, closed] of Map.groupBy(closures, ([, code]) => code))
     lines.push(`closed: ${code} ${closed.map(([device]) => device).join(' ')}\n`);
   return Buffer.from(lines.join(''), 'latin1');

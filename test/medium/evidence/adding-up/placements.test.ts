@@ -6,7 +6,7 @@
 
 import test from 'ava';
 import { NS_PER_MS, type TaiNs } from '#base/time/types.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { MAX_SIGNATURES } from '#verifier/documents/limits.js';
 import type { DocumentResult } from '#verifier/documents/rows.js';
@@ -33,7 +33,7 @@ const OWN_PERIOD = { from: april(10), until: april(13) };
 
 const isOn = (time: TaiNs, day: number): boolean => time >= april(day) && time < april(day + 1);
 
-const judge: Judge = async (token, bytes) => {
+const judge: AskTaas = async (token, bytes) => {
   if (isOn(token.time, days.selfMade) || isOn(token.time, days.ownSelfMade)) return null;
   const verdict = await trustingJudge(token, bytes);
   const isDoubted = isOn(token.time, days.ownDoubted) || isOn(token.time, days.doubted);

@@ -8,7 +8,7 @@ import test from 'ava';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { readSignedData, readSignerInfo } from '#verifier/documents/signatures/signed-data.js';
 import { CHUNK_BYTES, bytesSource, type DocumentFile } from '#verifier/documents/source.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { needs } from '../../../support/needs.js';
 import { hasOpenssl } from '../../../support/openssl.js';
@@ -260,7 +260,7 @@ test("the stamp of a ZIP file vouches for a supplier's invoice in it, but not fo
     ['a.pdf', pdf],
     ['b.pdf', edited(pdf)],
   ]);
-  const judge: Judge = (token, bytes) =>
+  const judge: AskTaas = (token, bytes) =>
     token.genTime.startsWith('20260401') ? trustingJudge(token, bytes) : null;
   const { documents } = await recordOf({ 'x.zip': packed, 'x.zip.tsr': tokenOver(packed) }, {}, judge);
   t.like(documents, [

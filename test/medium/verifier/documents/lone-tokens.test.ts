@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf } from '#base/bytes.js';
 import { taiFromDate } from '#base/time/leap-table.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
@@ -71,7 +71,7 @@ test.serial('the totals count the clocks of tokens alone, and the report shows n
 
 test('a token alone stays No document while the cluster cannot judge it, and its reason says so', async (t) => {
   const file = { name: 'a.tsr', open: () => Promise.resolve(bytesSource(tokenOver(bytesOf('a')))) };
-  const judge = () => Promise.reject(new JudgeNotReady([{ code: 'AUDITS_NOT_PUBLISHED' }]));
+  const judge = () => Promise.reject(new EvidenceNotReady([{ code: 'AUDITS_NOT_PUBLISHED' }]));
   const [result] = await Array.fromAsync(eachResult([file], judge));
   t.like(result, { answer: 'contentMissing', clock: null });
   t.regex(result?.reason.en ?? '', /No checkpoint covers its audits yet\./);

@@ -10,7 +10,7 @@ import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { reportMarkup, resultHeadline } from '#verifier/documents/output/report/check-report.js';
 import { htmlOf, tag } from '#verifier/documents/output/report/markup.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import {
   april,
   askOn,
@@ -77,7 +77,7 @@ async function pdfOf({ stamps, event }: History): Promise<Uint8Array> {
 
 /** The stamps of even days are confirmed. */
 const judgeOf =
-  ({ stamps }: History): Judge =>
+  ({ stamps }: History): AskTaas =>
   ({ genTime }) => {
     const day = Number(genTime.slice(6, 8));
     const clock = stamps[day - 1]?.clock ?? 'unknown';

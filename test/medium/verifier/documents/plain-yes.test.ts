@@ -15,7 +15,7 @@ import { taiNs } from '#base/time/types.js';
 import { nodeVerifier, type Answer } from '#verifier/index.js';
 import { describeMoment } from '#evidence/messages/answers.js';
 import type { Asked } from '#evidence/moment/index.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { april, askOn, recordOf, tokenOver } from '../../../support/verifier/documents/documents.js';
 import { withAmountChanged, withStamp } from '../../../support/verifier/documents/pdf-updates.js';
@@ -30,7 +30,7 @@ import { askAudits, saying } from '../../../support/evidence/asking.js';
 
 /** @param stamps for those of 1 April, 2 April and so on: an answer, and `confirmed` if the token is; or `unknown` */
 const judgeOf =
-  (...stamps: readonly string[]): Judge =>
+  (...stamps: readonly string[]): AskTaas =>
   ({ genTime }) => {
     const [answer = 'unknown', confirmed] = stamps[Number(genTime.slice(6, 8)) - 1]?.split(' ') ?? [];
     const verdict = { reasons: saying('why'), tsa: null, device: 'd-1', knownAt: null };

@@ -7,7 +7,7 @@ import { CHUNK_BYTES } from '#verifier/documents/source.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/documents/output/report/check-report.js';
 import { reportPage } from '#verifier/documents/output/report/html.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import {
   april,
   askOn,
@@ -461,7 +461,7 @@ for (const [title, history, expected] of histories)
     t.is(results.flat().join(' '), expected);
   });
 
-const knowingOnlyTheSecondTsa: Judge = (token, bytes) =>
+const knowingOnlyTheSecondTsa: AskTaas = (token, bytes) =>
   token.genTime.startsWith('20260402') ? trustingJudge(token, bytes) : null;
 
 test('the matching stamp of an unknown TSA is a remark, and no warning', async (t) => {
@@ -503,7 +503,7 @@ test('the warning of a ZIP file names a file in it, and counts the others', asyn
 test("a document is also listed in the period of any TSA's earlier stamp, but not in that of a renewal", async (t) => {
   const invoice = await newInvoice();
   const files = { 'a.pdf': await withStamp(await covered(invoice), askOn(3)) };
-  const daysListed = async (judge: Judge): Promise<readonly number[]> => {
+  const daysListed = async (judge: AskTaas): Promise<readonly number[]> => {
     const days = [];
     for (const day of [1, 2, 3])
       if ((await recordOf(files, { from: april(day), until: april(day + 1) }, judge)).documents.length > 0)
@@ -604,7 +604,7 @@ test('a document is called unchanged only under a good token, and never said to 
   const backdated = replaced(token, '20260401', '20260301');
   // A token ends with its signature.
   const forged = token.map((byte, i) => (i === token.length - 1 ? byte ^ 1 : byte));
-  const withoutEvidence: Judge = () => null;
+  const withoutEvidence: AskTaas = () => null;
   const cases = [
     [bill, token, trustingJudge, { answer: 'yes', integrity: 'unchanged' }],
     [bill, token, withoutEvidence, { answer: 'noEvidence', integrity: 'matches' }],

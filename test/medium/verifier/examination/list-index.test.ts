@@ -86,8 +86,8 @@ test('a list among the documents is verified twice, and its copy is not searched
 
 test('a token that was not expected gets its record, and never "not on record"', async (t) => {
   const { pools, tokens, findList } = await setUp();
-  const { judge } = combineTaas([new FileEvidence(pools, findList).of(first(pools.all))]);
-  for (const token of tokens) t.like(await judge(token, token.info), { answer: 'yes', basis: 'recorded' });
+  const { askTaas } = combineTaas([new FileEvidence(pools, findList).of(first(pools.all))]);
+  for (const token of tokens) t.like(await askTaas(token, token.info), { answer: 'yes', basis: 'recorded' });
 });
 
 test('a list that is damaged between its two readings is named, and counts as missing', async (t) => {
@@ -96,7 +96,10 @@ test('a list that is damaged between its two readings is named, and counts as mi
   const evidence = new FileEvidence(pools);
   await evidence.add(file);
   file.open.mock.mockImplementation(() => Promise.resolve(bytesSource(first(lists).subarray(0, -1))));
-  const verdict = await combineTaas([evidence.of(first(pools.all))]).judge(first(tokens), first(tokens).info);
+  const verdict = await combineTaas([evidence.of(first(pools.all))]).askTaas(
+    first(tokens),
+    first(tokens).info,
+  );
   t.like(verdict, { answer: 'notShown', missingLists: [file.name] });
   t.deepEqual([...evidence.refused.keys()], [file.name]);
 });

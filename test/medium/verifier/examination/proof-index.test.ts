@@ -26,14 +26,14 @@ async function setUp() {
   const openings = mock.method(taa.pool, 'openProof').mock;
   const answers = mock.method(taa.pool, 'answerToken').mock;
   const evidence = new FileEvidence(pools);
-  const { judge, partsFor } = combineTaas([evidence.of(taa)]);
+  const { askTaas, partsFor } = combineTaas([evidence.of(taa)]);
   return {
     scene,
     stamps,
     first,
     taa,
     evidence,
-    judge,
+    askTaas,
     partsFor,
     openings,
     proofsJudged: () => answers.calls.reduce((sum, call) => sum + call.arguments[1].length, 0),
@@ -48,64 +48,64 @@ const fileOf = (name: string, bytes: Uint8Array) => ({
 });
 
 test('the proofs of a ZIP file are opened once for all its tokens', async (t) => {
-  const { stamps, judge, openings, proofOf, add } = await setUp();
+  const { stamps, askTaas, openings, proofOf, add } = await setUp();
   await add('march.zip.proof', proofOf(stamps));
   await add('march.zip.2026-12-23.proof', proofOf(stamps.toReversed()));
-  for (const { token, bytes } of stamps) t.like(await judge(token, bytes), { answer: 'yes' });
+  for (const { token, bytes } of stamps) t.like(await askTaas(token, bytes), { answer: 'yes' });
   t.is(openings.callCount(), 2);
 });
 
 test('copies of one proof count as one proof, and none of them as a stray', async (t) => {
-  const { stamps, first, evidence, judge, proofsJudged, proofOf, add } = await setUp();
+  const { stamps, first, evidence, askTaas, proofsJudged, proofOf, add } = await setUp();
   for (const i of stamps.keys()) await add(`customer-${i}/terms.pdf.proof`, proofOf([first]));
-  t.like(await judge(first.token, first.bytes), { answer: 'yes' });
+  t.like(await askTaas(first.token, first.bytes), { answer: 'yes' });
   t.is(proofsJudged(), 1);
   t.deepEqual(evidence.proofsForNoneOf(new Set([first.hash])), []);
   t.is(evidence.proofsForNoneOf(new Set()).length, TOKENS);
 });
 
 test('a token whose copies have different proofs is judged once, also with many documents between the copies', async (t) => {
-  const { stamps, judge, partsFor, proofsJudged, proofOf, add } = await setUp();
+  const { stamps, askTaas, partsFor, proofsJudged, proofOf, add } = await setUp();
   const customers = [1, 2, 3, 4, 5];
   // The order of the stamps makes each customer's proof another file.
   for (const i of customers)
     await add(`${i}.zip.proof`, proofOf([...stamps.slice(i), ...stamps.slice(0, i)]));
   for (const { token, bytes } of customers.flatMap(() => stamps)) {
-    t.like(await judge(token, bytes), { answer: 'yes' });
+    t.like(await askTaas(token, bytes), { answer: 'yes' });
     t.not((await partsFor(token, bytes)).length, 0);
   }
   t.is(proofsJudged(), TOKENS * customers.length);
 });
 
 test('a remembered answer ends when a doubt is added', async (t) => {
-  const { scene, first, taa, judge, proofOf, add } = await setUp();
+  const { scene, first, taa, askTaas, proofOf, add } = await setUp();
   await add('a.proof', proofOf([first]));
-  t.is((await judge(first.token, first.bytes))?.theftReportedAt, undefined);
+  t.is((await askTaas(first.token, first.bytes))?.theftReportedAt, undefined);
   scene.reportStolenUnit().idle(1);
-  await judge(first.token, first.bytes);
+  await askTaas(first.token, first.bytes);
   taa.pool.openProof(encodeProofFile([{ token: first.token, files: await scene.withoutLists() }]));
-  t.not((await judge(first.token, first.bytes))?.theftReportedAt, undefined);
+  t.not((await askTaas(first.token, first.bytes))?.theftReportedAt, undefined);
 });
 
 test('a remembered answer ends with a list of its own hour, and outlasts a list of another hour', async (t) => {
-  const { scene, first, taa, judge, proofsJudged, proofOf, add } = await setUp();
+  const { scene, first, taa, askTaas, proofsJudged, proofOf, add } = await setUp();
   const [list = new Uint8Array()] = await scene.lists();
   const { hour = 0, ...file } = decodeTokenListsFile(list);
   await add('a.proof', proofOf([first]));
   const judgedAfter = async (listOfHour: number) => {
     t.true(taa.pool.add(encodeTokenListsFile({ ...file, hour: listOfHour })).ok);
-    await judge(first.token, first.bytes);
+    await askTaas(first.token, first.bytes);
     return proofsJudged();
   };
   t.deepEqual([await judgedAfter(hour + 1), await judgedAfter(hour + 2), await judgedAfter(hour)], [1, 1, 2]);
 });
 
 test('an altered signature does not get the answer that is remembered for the genuine token', async (t) => {
-  const { first, judge, proofOf, add } = await setUp();
+  const { first, askTaas, proofOf, add } = await setUp();
   await add('a.proof', proofOf([first]));
-  t.like(await judge(first.token, first.bytes), { answer: 'yes' });
+  t.like(await askTaas(first.token, first.bytes), { answer: 'yes' });
   const { token, bytes } = first.withWrongSignature();
-  t.like(await judge(token, bytes), { answer: 'altered' });
+  t.like(await askTaas(token, bytes), { answer: 'altered' });
 });
 
 test('beyond its room, the index reads a proof again, and makes room for proofs that are needed in turns', async (t) => {

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { bareOutcome } from '#evidence/answer/outcome.js';
-import type { Judge, Verdict } from '#evidence/answer/token-verdict.js';
+import type { AskTaas, Verdict } from '#evidence/answer/token-verdict.js';
 import { asClauses } from '#evidence/messages/render.js';
 import { headwords } from '#verifier/documents/output/table.js';
 import { legendOf } from '#verifier/documents/output/report/legend.js';
@@ -35,7 +35,7 @@ test('every reason has plain words for a holder', (t) => {
 
 test('a row gives its reason in plain words, but leaves what people wrote and how they named a node', async (t) => {
   const bytes = Buffer.from('a');
-  const judge: Judge = () =>
+  const judge: AskTaas = () =>
     withWords(
       bareOutcome('no', [
         { code: 'ANOTHER_SIGNER' },

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { StampJudge } from '#verifier/documents/judging.js';
 import { documentRules } from '#verifier/documents/result.js';
@@ -133,7 +133,7 @@ function findingOf(stamp: Stamp, token: StampFinding): StampFinding {
 }
 
 const judgeOf =
-  (stamps: readonly Stamp[]): Judge =>
+  (stamps: readonly Stamp[]): AskTaas =>
   ({ time }) => {
     const answer = stamps[time < april(2) ? 0 : 1]?.clock;
     if (answer === undefined) return null;

@@ -15,7 +15,7 @@ import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import type { Answer } from '#verifier/index.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { overallResult } from '#verifier/documents/rows.js';
-import { aboutToken, type Judge, type Verdict } from '#evidence/answer/token-verdict.js';
+import { aboutToken, type AskTaas, type Verdict } from '#evidence/answer/token-verdict.js';
 import {
   april,
   askOn,
@@ -57,13 +57,13 @@ const verdict = (answer: Answer): Verdict => ({
 
 /** @param answers for the stamps of 1 April, 2 April and so on */
 const judgeOf =
-  (...answers: readonly (Answer | null)[]): Judge =>
+  (...answers: readonly (Answer | null)[]): AskTaas =>
   ({ genTime }) => {
     const answer = answers[Number(genTime.slice(6, 8)) - 1];
     return answer ? verdict(answer) : null;
   };
 
-async function linesOf(files: Files, judge: Judge, language: 'en' | 'ja' = 'en'): Promise<string> {
+async function linesOf(files: Files, judge: AskTaas, language: 'en' | 'ja' = 'en'): Promise<string> {
   const { documents, checkedAt } = await recordOf(files, {}, judge);
   return documents
     .map((result) => documentCells(result, language, checkedAt).slice(1).map(cellText).join(' | '))
@@ -351,7 +351,7 @@ test('a stamp whose algorithm is not judged is a remark beside a good one, unles
     ['yes', 'yes'],
     ['inDoubt', 'cannotTell'],
   ] as const) {
-    const judge: Judge = ({ genTime }) => verdict(genTime.startsWith('20260402') ? 'yes' : clock);
+    const judge: AskTaas = ({ genTime }) => verdict(genTime.startsWith('20260402') ? 'yes' : clock);
     t.like((await recordOf(files, {}, judge)).documents, [{ answer, rows: { length: 2 } }]);
   }
 });
@@ -368,7 +368,7 @@ test('a fresh token does not make good a PDF that overwhelms the reader', async 
 test('the line gives the end of the newest certificate, and warns after it without changing the answer', async (t) => {
   const files = { 'a.pdf': await invoiceAfter(stamp) };
   t.regex(await linesOf(files, judgeOf('yes', 'yes')), / \| 2033-05-18 \| /);
-  const judge: Judge = ({ seconds }) => ({ ...verdict('yes'), certificateEnds: seconds + 86_400 });
+  const judge: AskTaas = ({ seconds }) => ({ ...verdict('yes'), certificateEnds: seconds + 86_400 });
   t.regex(await linesOf(files, judge), /^Unchanged since 2026-04-01 .* \| Expired 2026-04-03 \| /);
   const record = await recordOf(files, {}, judge);
   t.is(record.documents[0]?.answer, 'yes');
@@ -379,7 +379,7 @@ const HASH_OF_ABC = 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20
 const abc = Buffer.from('abc');
 
 test('each row of the CSV file is a record of the check, after the nine columns of earlier versions', async (t) => {
-  const judge: Judge = () => ({
+  const judge: AskTaas = () => ({
     ...aboutToken(verdict('provisional')),
     answer: 'provisional',
     reasons: verdict('provisional').reasons,

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { bytesOf } from '#base/bytes.js';
-import type { Judge, Verdict } from '#evidence/answer/token-verdict.js';
+import type { AskTaas, Verdict } from '#evidence/answer/token-verdict.js';
 import { countsLine, resultHeadline } from '#verifier/documents/output/report/check-report.js';
 import type { CheckRecord } from '#verifier/documents/record.js';
 import { listAdvice } from '#verifier/examination/advice.js';
@@ -18,7 +18,7 @@ const stamped = (name: string, day: number): Files => ({
 
 /** @param verdicts by the day of April on which the stamp was made */
 const judgeByDay =
-  (verdicts: Readonly<Record<number, Pick<Verdict, 'answer' | 'reasons'>>>): Judge =>
+  (verdicts: Readonly<Record<number, Pick<Verdict, 'answer' | 'reasons'>>>): AskTaas =>
   ({ genTime }) => {
     const verdict = verdicts[Number(genTime.slice(6, 8))];
     return verdict === undefined ? null : { ...verdict, tsa: null, device: 'd-1', knownAt: null };

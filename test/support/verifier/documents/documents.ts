@@ -15,7 +15,7 @@ import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { checkSignature } from '#evidence/time-stamp-token.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import type { CheckRow } from '#verifier/documents/rows.js';
-import type { Judge, Verdict } from '#evidence/answer/token-verdict.js';
+import type { AskTaas, Verdict } from '#evidence/answer/token-verdict.js';
 
 export const documentsFolder = join(findPackageRoot(), 'test/fixtures/documents');
 export const sample = (name: string): Buffer => readFileSync(join(documentsFolder, name));
@@ -29,7 +29,7 @@ const vouched: Verdict = {
 };
 
 /** Vouches for every TSA, so that only the readers stand between a file and a yes. */
-export const trustingJudge: Judge = (token) => (checkSignature(token, []) === 'sound' ? vouched : null);
+export const trustingJudge: AskTaas = (token) => (checkSignature(token, []) === 'sound' ? vouched : null);
 
 export const withAnswer = (verdict: Verdict, answer: Verdict['answer']): Verdict =>
   ({ ...verdict, answer }) as Verdict;
@@ -74,12 +74,16 @@ export async function recordOf(
 }
 
 /** The results of the documents in the period, with a judge in place of any evidence. */
-export async function* eachResult(files: readonly DocumentFile[], judge: Judge, options: CheckOptions = {}) {
+export async function* eachResult(
+  files: readonly DocumentFile[],
+  judge: AskTaas,
+  options: CheckOptions = {},
+) {
   for await (const { result } of checkFolder(await openFolder(files), judge, options))
     if (result !== null) yield result;
 }
 
-export async function* eachRow(files: readonly DocumentFile[], judge: Judge, options: CheckOptions = {}) {
+export async function* eachRow(files: readonly DocumentFile[], judge: AskTaas, options: CheckOptions = {}) {
   for await (const { rows } of eachResult(files, judge, options)) yield* rows;
 }
 

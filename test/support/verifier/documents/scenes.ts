@@ -19,7 +19,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { NS_PER_MS, type TaiNs } from '#base/time/types.js';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import { carriedCertificates } from '#evidence/time-stamp-token.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
@@ -61,7 +61,7 @@ const tokenOf =
   (bytes: Uint8Array, day = 1) =>
     answerTimeStampRequest(requestFor(bytes), units[unit], BigInt(Date.UTC(2026, 3, day)) * NS_PER_MS);
 
-const judge: Judge = async (token, bytes) => {
+const judge: AskTaas = async (token, bytes) => {
   const isOf = (unit: keyof typeof units): boolean =>
     carriedCertificates(token).some(({ der }) => Buffer.from(der).equals(units[unit].certificate));
   const verdict = isOf('unknown') ? null : await trustingJudge(token, bytes);

@@ -8,7 +8,7 @@ import { bytesOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { DAY, MINUTE, taiNs } from '#base/time/types.js';
 import { parseCertificate } from '#base/x509.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { EvidenceNotReady } from '#evidence/answer/evidence-not-ready.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { directorySource } from '#operations/auditor/evidence/source.js';
@@ -246,7 +246,7 @@ test.serial(
     const judge = logJudge(await unitsInCopy(stored), (device) => directorySource(stored, device), log.trust);
     const answerOf = async (name: string) => (await judge(read(tokenOf(name)), tokenOf(name)))?.answer;
     for (const name of ['foreign', 'recorded', 'beforeMove']) {
-      const error = await t.throwsAsync(answerOf(name), { instanceOf: JudgeNotReady });
+      const error = await t.throwsAsync(answerOf(name), { instanceOf: EvidenceNotReady });
       t.is(error.cause, lost);
     }
     for (const name of ['present', 'afterMove']) t.is(await answerOf(name), 'yes');

@@ -1,7 +1,7 @@
 /** Tests that a check searches the files beside a document for the document's stamp, and that unrelated files there never spoil the result. */
 
 import test from 'ava';
-import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { AskTaas } from '#evidence/answer/token-verdict.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import {
   april,
@@ -214,7 +214,7 @@ test('the work for copies of a document and of its renewal grows with their numb
 
 test('the TAAs are asked once about a token, however many documents and folders have it', async (t) => {
   const asked: string[] = [];
-  const judge: Judge = (one, bytes) => {
+  const judge: AskTaas = (one, bytes) => {
     asked.push(one.genTime);
     return trustingJudge(one, bytes);
   };
@@ -229,7 +229,7 @@ test('a document outside the period stays unjudged, and so does its copy', async
   const unasked = (): never => {
     throw new Error('the judge was asked');
   };
-  const judge: Judge = Object.assign(unasked, { knowsSigner: () => Promise.resolve(true) });
+  const judge: AskTaas = Object.assign(unasked, { knowsSigner: () => Promise.resolve(true) });
   const files = { 'x/a': invoice, 'x/a.tsr': token, 'tokens/1.tsr': tokenOver(invoice, 2), 'y/a': invoice };
   t.deepEqual((await recordOf(files, { from: april(10) }, judge)).documents, []);
 });
