@@ -171,9 +171,10 @@ function readByResponders(
   return responsesAbout(layers, certificate.serial).flatMap((list) => {
     const all = list.statusesOf(certificate, issuer);
     const responders = all.length === 0 ? [] : findResponders(list, issuer, layers);
-    return responders.map((responder) => {
-      const statuses = all.filter(({ revocation }) => revocation === null || !isOverruled(responder));
-      return { list, statuses: limitTo(responder, statuses, list.producedAt, issuer, layers) };
+    return responders.flatMap((responder) => {
+      const said = all.filter(({ revocation }) => revocation === null || !isOverruled(responder));
+      const statuses = limitTo(responder, said, list.producedAt, issuer, layers);
+      return statuses === null ? [] : [{ list, statuses }];
     });
   });
 }
@@ -198,6 +199,7 @@ function findResponders(
 /**
  * A responder clears no time after its own end. One whose own state is unknown, or that was retired after it
  * answered, can revoke, but clears nothing.
+ * @returns null if the responder is revoked. Its "revoked" then stays a claim, or an old CRL could silence it
  */
 function limitTo(
   responder: ForeignCertificate,
@@ -205,10 +207,10 @@ function limitTo(
   producedAt: PosixSeconds,
   issuer: ForeignCertificate,
   layers: Layers,
-): readonly Status[] {
+): readonly Status[] | null {
   const own = readByIssuer(responder, issuer, layers).flatMap((reading) => reading.statuses);
   const { revocations, reports } = sumUp(responder, own);
-  if (revocations.some((one) => isCompromise(one) || one.at <= producedAt)) return [];
+  if (revocations.some((one) => isCompromise(one) || one.at <= producedAt)) return null;
   const isCleared = responder.needsNoCheck || reports.some((report) => currentUntil(report) >= producedAt);
   const mayClear = isCleared && revocations.length === 0;
   return statuses.map((status) => ({

@@ -31,7 +31,7 @@ export type Hashed =
 export const WHOLE_FILE: Hashed = { kind: 'whole' };
 export const SIGNED_CONTENT: Hashed = { kind: 'cades' };
 
-const CADES_ENDINGS = ['p7m', 'p7s', 'pkcs7', 'csig', 'sig', 'p7', 'cms'];
+const CADES_ENDINGS = ['p7m', 'p7s', 'pkcs7', 'csig', 'sig', 'p7', 'pk7', 'cms', 'cades'];
 
 /** The format that people expect of a file with this name. */
 export function formatByName(name: string): 'pdf' | 'cades' | 'any' | 'other' {

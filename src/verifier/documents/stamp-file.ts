@@ -4,6 +4,7 @@ import { latin1Of } from '#base/bytes.js';
 import { oid, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
 import type { TaiNs } from '#base/time/types.js';
+import { textOf } from '#base/unicode.js';
 import { readToken } from '#evidence/time-stamp-token.js';
 import { decodedText, isPadding, MAX_TOKEN_BYTES, openEnvelope } from '#evidence/token/envelope.js';
 import { tokenFaults } from '#evidence/token/faults.js';
@@ -53,8 +54,16 @@ export async function readStampFile(name: string, source: ByteSource): Promise<S
   if (bytes === null || !isSignedData(bytes)) return { is: 'unreadable', outcome: outcomes.notCades };
   const data = readSignedData(bytes);
   if (data.contentType === oids.timeStampToken) return { is: 'token', bytes };
-  return asCades(bytes, data);
+  const cades = asCades(bytes, data);
+  if (bytes === file || data.content === null) return cades;
+  return { ...cades, trailingBytes: cades.trailingBytes + countBesideBlock(textOf(file)) };
 }
+
+const PLAIN_PEM_BLOCK = /-----BEGIN [A-Z0-9 #]+-----[A-Za-z0-9+/=\s]+-----END [A-Z0-9 #]+-----/;
+
+/** Another program may take its document from a second PEM block, or from an S/MIME message around the first. */
+const countBesideBlock = (text: string): number =>
+  text.includes('-----BEGIN') ? text.replace(PLAIN_PEM_BLOCK, '').replace(/[\s\0]+/g, '').length : 0;
 
 /** @throws LimitError, ReadError */
 async function readWhole(source: ByteSource): Promise<Uint8Array> {
@@ -72,7 +81,7 @@ async function readNamedLikePdf(source: ByteSource): Promise<StampFile> {
   return asCades(file, data);
 }
 
-function asCades(file: Uint8Array, data: SignedData): StampFile {
+function asCades(file: Uint8Array, data: SignedData): Extract<StampFile, { is: 'cades' }> {
   const rest = file.subarray(data.bytes.length);
   return { is: 'cades', data, trailingBytes: rest.every(isPadding) ? 0 : rest.length };
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
+import { shortAlarmMinutes } from '../../support/cluster/builds/alterations.js';
 import { alteredBuild } from '../../support/cluster/builds/altered-build.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
@@ -15,8 +16,7 @@ const ON_CALL = 'on-call@taa.example';
 
 test('the last node mails the lost quorum to the staff, and calls it off when the others are back', async (t) => {
   t.timeout(10 * 60_000);
-  const file = 'src/reporting/diagnosis/alarm-mail/schedule.js';
-  const build = alteredBuild([{ file, find: 'MINUTE_MS = 60_000', replace: 'MINUTE_MS = 2_000' }]);
+  const build = alteredBuild(shortAlarmMinutes);
   t.teardown(() => build.remove());
   const server = await SmtpServer.start();
   t.teardown(() => server.close());

@@ -99,6 +99,12 @@ const cases: readonly (readonly [string, Files, string])[] = [
   ['an empty PDF before a sound one', { 'a.pdf': joined(), 'b.PDF': pdf }, 'unreadable yes'],
   ['CAdES under the name of a PDF', { 'a.pdf': attached }, 'cannotTell'],
   ['CAdES as PEM', { 'a.p7m': joined(pem) }, 'yes'],
+  [
+    'CAdES as PEM with a second block',
+    { 'a.p7m': joined(pem.replaceAll('PKCS7', 'X'), pem) },
+    'yes unstampedBytes',
+  ],
+  ['CAdES as PEM within a mail', { 'a.p7m': joined('MIME-Version: 1.0\n\n', pem) }, 'yes unstampedBytes'],
   ['CAdES with bytes after it', { 'a.p7m': joined(attached, 'more') }, 'yes unstampedBytes'],
   [
     'CAdES with another signature value',

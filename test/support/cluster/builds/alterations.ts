@@ -160,3 +160,12 @@ export const plantedBugs: readonly Alteration[] = [
   plant('node/runtime/reporting/daily-coverage', 'const due = this.#isBusy'),
   plant('node/runtime/delivery/dispatcher', 'void this.#record()'),
 ];
+
+/** A minute of the schedule of alarm mails takes two seconds. */
+export const shortAlarmMinutes: readonly Alteration[] = [
+  {
+    file: 'src/reporting/diagnosis/alarm-mail/schedule.js',
+    find: 'MINUTE_MS = 60_000',
+    replace: 'MINUTE_MS = 2_000',
+  },
+];

@@ -257,6 +257,13 @@ export const unhashedBytes = {
     const bytes = withFields(signature.bytes, SIGNERS, explicit(1, octetString(newText(sender))), signers);
     return { files: { [falseName(sender)]: extended(signature, bytes, days.forged) } };
   },
+  'a second block in CAdES as PEM': (sender) => {
+    const block = (label: string, { bytes }: Contents): string =>
+      `-----BEGIN ${label}-----\n${bytes.toBase64()}\n-----END ${label}-----\n`;
+    const fresh = sender.shop.signature(sender.shop.text(days.forged), later(sender), { isAttached: true });
+    const text = block('OLD', oldSignature(sender)) + block('PKCS7', fresh);
+    return { files: { 'contract.p7m': today(Buffer.from(text)) } };
+  },
   'a new embedded copy for LibreOffice': async (sender) => {
     const trailer =
       '/Root 1 0 R /AdditionalStreams [/application#2Fvnd#2Eoasis#2Eopendocument#2Etext 20 0 R]';

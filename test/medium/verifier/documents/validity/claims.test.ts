@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { directoryFor } from '../../../../support/directory-for.js';
-import { Holder, lazily } from '../../../../support/evidence/openssl-ca.js';
+import { Holder, lazily, RESPONDER } from '../../../../support/evidence/openssl-ca.js';
 import { opensslTest as test } from '../../../../support/openssl.js';
 import { auditUnit, stampedText } from '../../../../support/verifier/audited-unit.js';
 import { zipOf } from '../../../../support/verifier/documents/zip.js';
@@ -69,6 +69,17 @@ for (const [answer, next] of [
     t.like(await check(t, answer, { ...ours, 'ours/sent.zip': zipOf([['ca.crl', list]]) }), warned);
   });
 }
+
+test('a sender’s CRL that suspends an OCSP responder does not silence its "revoked"', async (t) => {
+  const { ca, unit, current, stampedAt } = await theWorld();
+  const responder = ca.issue('Responder', { extensions: RESPONDER });
+  const response = ca.ocsp(unit, { at: stampedAt, reason: 'keyCompromise' }, responder);
+  const files = stampedText(unit, stampedAt);
+  t.like(await check(t, 'yes', files, [response]), { answer: 'inDoubt' });
+  const revoked = [{ holder: responder, at: ca.fields.notBefore, reason: 'certificateHold' }];
+  const suspending = ca.crl({ ...current, revoked });
+  t.like(await check(t, 'yes', { ...files, 'old.crl': suspending }, [response]), { answer: 'notShown' });
+});
 
 test('a named list with SHA-1 is not passed over, and the reason names that algorithm', async (t) => {
   const { ca, unit, theft, stampedAt } = await theWorld();
