@@ -70,7 +70,7 @@ const textField = (name: 'at' | 'published'): string =>
   `<label for="${name}" data-words="${name}"></label><input id="${name}" aria-describedby="${name}-hint" autocomplete="off" spellcheck="false"><small id="${name}-hint" data-words="${name}Hint"></small>`;
 
 const rootsField = (name: 'roots' | 'outside'): string =>
-  `<fieldset id="${name}-field" class="roots" aria-describedby="${name}-hint"><legend data-words="${name}"></legend>
+  `<fieldset id="${name}-field" class="roots-field" aria-describedby="${name}-hint"><legend data-words="${name}"></legend>
 <label class="choose"><span data-words="chooseRoots"></span><input id="${name}" type="file" multiple></label> <span data-words="dropRoots"></span>
 <ul class="files"></ul><small id="${name}-hint" data-words="${name}Hint"></small></fieldset>`;
 
