@@ -97,7 +97,7 @@ function withIntegrity(integrity: Integrity, remarks: readonly Reason[]): readon
   return integrity === 'changed' ? [{ code: 'DOCUMENT_CHANGED' }, ...remarks] : remarks;
 }
 
-/** @param hasGoodStamp whether any stamp with a yes covers the document as it is now */
+/** @param hasGoodStamp whether any good stamp covers the document as it is now */
 export function makeRow(
   document: string,
   finding: StampFinding,

@@ -4,7 +4,7 @@
  *
  * 1. The document's *own* stamps, inside it or beside it, count unless they are altered.
  * 2. Any other stamp counts if it is good, and adds no warning.
- * 3. A document without a good own stamp borrows the best stamp for its bytes, if that improves its answer.
+ * 3. A document without a Yes borrows the best stamp for its bytes, if that improves its answer.
  * 4. If no stamp counts yet, the gravest matching stamp does.
  * 5. A stamp file of the document's full name that does not match counts, and so makes the document Altered.
  *    If an own stamp matches, that file only warns.
@@ -93,7 +93,7 @@ function countWithoutCopies({ inside, linked }: Omit<Candidates, 'ofCopies'>) {
   const addsNoWarning = (one: Candidate): boolean => warnsOnlyLike(warning, one);
   const others = linked.filter((one) => !one.link.isOwn && isGoodCandidate(one) && addsNoWarning(one));
   const isSettled =
-    ownResults.some(isGoodResult) ||
+    ownResults.some(isAcceptable) ||
     own.some(isRefusedByTaa) ||
     others.some(({ alone }) => isAcceptable(alone));
   return { own, ownResults, others, isSettled, addsNoWarning };
@@ -107,8 +107,9 @@ export function countStamps(candidates: Candidates): Counted {
   const { linked, ofCopies, isInStampedZip } = candidates;
   const { own, ownResults, others, isSettled, addsNoWarning } = countWithoutCopies(candidates);
   const all = [...linked, ...ofCopies];
+  const hasGoodStamp = others.length > 0 || isInStampedZip || ownResults.some(isGoodResult);
   const improves = (one: Candidate): boolean =>
-    (others.length === 0 && !isInStampedZip) || (isAcceptable(one.alone) && addsNoWarning(one));
+    !hasGoodStamp || (isAcceptable(one.alone) && addsNoWarning(one));
   const borrowed = isSettled ? [] : best(all).filter(improves);
   const further = [...others, ...borrowed];
   const hasOwnStamp = isInStampedZip || ownResults.some(({ rows }) => rows.some(({ kind }) => kind !== null));
