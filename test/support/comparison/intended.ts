@@ -164,6 +164,28 @@ const embeddedCopy = intend({
   neighbours: [folder(['a PDF with validation data'])],
 });
 
+const PADDED = 'an undone edit, and so much padding that viewers repair the PDF';
+
+const paddedRevision = intend({
+  changelog: 'whose later revision is followed by a kilobyte of white space',
+  subject: 'document',
+  circumstances: (situation) => isMadeBy(situation, PADDED),
+  verdicts: fromEachTo(JUDGED, ['cannotTell']),
+  change: ({ current }) => says(current, 'PDF_AMBIGUOUS'),
+  example: forgery(PADDED),
+  neighbours: [folder(['a PDF with validation data'])],
+});
+
+const textAroundBlock = intend({
+  changelog: 'a CAdES file in PEM with other text around its block',
+  subject: 'document',
+  circumstances: (situation) => isMadeBy(situation, 'a second block in CAdES as PEM'),
+  verdicts: fromEachTo(JUDGED, ['unstampedBytes']),
+  change: () => true,
+  example: forgery('a second block in CAdES as PEM'),
+  neighbours: [folder(['a text in CAdES'])],
+});
+
 const twoNames = intend({
   changelog: 'a ZIP entry with two different names',
   subject: 'document',
@@ -172,6 +194,7 @@ const twoNames = intend({
       situation,
       'a ZIP entry with another local name',
       'a ZIP entry with another Unicode path',
+      'a ZIP entry with two Unicode paths',
       'a ZIP entry with a zero byte in its name',
     ),
   // A name now ends at its zero byte.
@@ -377,6 +400,8 @@ export const intendedDifferences: readonly IntendedDifference[] = [
   coverWithoutToken,
   stampedCrl,
   embeddedCopy,
+  paddedRevision,
+  textAroundBlock,
   twoNames,
   stampsOfOtherFolders,
   editShownElsewhere,
