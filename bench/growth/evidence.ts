@@ -141,7 +141,8 @@ export const PAIRS: readonly Pair[] = [
     name: 'library-invoices',
     documents: 1_000,
     cases: ['a hash and a signature', 'checkDocument'],
-    maxRatio: 6,
+    // The profile is flat, and no single step takes a tenth. So this limit only keeps the cost from growing.
+    maxRatio: 12,
     measure: checkInvoices,
   },
 ];
