@@ -7,6 +7,7 @@ import { LimitError, ZIP_LIMITS } from './limits.js';
 import { decodeName, endingOf, isSkippedName, isValidationName } from './names.js';
 import {
   bytesSource,
+  CHUNK_BYTES,
   readBetween,
   ReadError,
   withOpenFile,
@@ -28,16 +29,31 @@ const ZIP_64 = 0x0001;
 const UNICODE_PATH = 0x7075;
 const STORED = 0;
 const DEFLATED = 8;
+/** A flag of a local header: its sizes follow the data. */
+const HAS_DESCRIPTOR = 0x08;
+/** The type of a file in the upper four bits of a Unix mode. */
+const SYMBOLIC_LINK = 0xa;
 
-interface Entry {
+interface Named {
   readonly name: Uint8Array;
   readonly extra: Uint8Array;
+}
+
+/** What the directory says about a file. */
+interface Listed extends Named {
   readonly isEncrypted: boolean;
+  readonly isLink: boolean;
   readonly method: number;
   readonly crc: number;
   readonly size: number;
   readonly packedSize: number;
   readonly offset: number;
+}
+
+interface Entry extends Listed {
+  readonly local: Named;
+  /** The offset of its data. */
+  readonly start: number;
 }
 
 const damaged = (): ReadError => new ReadError('the ZIP file is damaged or incomplete');
@@ -53,11 +69,7 @@ const isRecord = (bytes: Uint8Array, at: number, { signature, length }: typeof E
 
 /** Their names continue that of the ZIP file, as if it were a folder. @throws ReadError, LimitError */
 export async function filesInZip(zip: DocumentFile): Promise<readonly DocumentFile[]> {
-  const entries = await withOpenFile(zip, async (source) => readEntries(await readDirectory(source)));
-  if (
-    entries.reduce((sum, { size, packedSize }) => sum + Math.max(size, packedSize), 0) > ZIP_LIMITS.totalBytes
-  )
-    throw new LimitError(`${ZIP_LIMITS.totalBytes / 1e9} GB in a ZIP file`);
+  const entries = await withOpenFile(zip, readEntries);
   return entries.flatMap((entry) => {
     const name = `${zip.name}/${nameOf(entry)}`;
     // A file of certificates or CRLs beyond its limit is not read, so unpacking it would only cost memory.
@@ -70,6 +82,59 @@ export async function filesInZip(zip: DocumentFile): Promise<readonly DocumentFi
   });
 }
 
+/** Programs find a file by the directory, by its local header, or by both. All must find the same bytes. */
+async function readEntries(source: ByteSource): Promise<readonly Entry[]> {
+  const directory = await readDirectory(source);
+  const listed = parseDirectory(directory.bytes);
+  if (
+    listed.reduce((sum, { size, packedSize }) => sum + Math.max(size, packedSize), 0) > ZIP_LIMITS.totalBytes
+  )
+    throw new LimitError(`${ZIP_LIMITS.totalBytes / 1e9} GB in a ZIP file`);
+  const entries: Entry[] = [];
+  let headerBytes = 0;
+  for (const one of listed) {
+    const entry = await withLocalHeader(source, one);
+    requireFewNames((headerBytes += entry.start - entry.offset));
+    entries.push(entry);
+  }
+  let end = 0;
+  for (const { offset, start, packedSize } of entries.toSorted((a, b) => a.offset - b.offset)) {
+    await requireNoEntry(source, end, offset);
+    end = Math.max(end, start + packedSize);
+  }
+  await requireNoEntry(source, end, directory.start);
+  return entries;
+}
+
+async function withLocalHeader(source: ByteSource, listed: Listed): Promise<Entry> {
+  const { offset, method, packedSize } = listed;
+  const header = await readBetween(source, offset, offset + LOCAL.length);
+  if (!isRecord(header, 0, LOCAL)) throw damaged();
+  const nameLength = numberAt(header, 26, 2);
+  const start = offset + LOCAL.length + nameLength + numberAt(header, 28, 2);
+  const rest = await readBetween(source, offset + LOCAL.length, start);
+  const local = { name: rest.subarray(0, nameLength), extra: rest.subarray(nameLength) };
+  const localSize = (): number =>
+    numberAt(header, 18, 4) === IN_EXTRA ? wideNumber(local.extra, 1) : numberAt(header, 18, 4);
+  const statesSize = (numberAt(header, 6, 2) & HAS_DESCRIPTOR) === 0;
+  if (numberAt(header, 8, 2) !== method || (statesSize && localSize() !== packedSize)) throw damaged();
+  return { ...listed, local, start };
+}
+
+/** A program that reads from the front would unpack an entry that the directory leaves out. */
+async function requireNoEntry(source: ByteSource, start: number, end: number): Promise<void> {
+  for (let at = start; at + LOCAL.length <= end; at += CHUNK_BYTES) {
+    const chunk = await readBetween(source, at, Math.min(end, at + CHUNK_BYTES + LOCAL.length));
+    if (new TextDecoder('latin1').decode(chunk).includes('PK\x03\x04'))
+      throw new ReadError('the ZIP file holds a file that its directory does not list');
+  }
+}
+
+function requireFewNames(bytes: number): void {
+  if (bytes > ZIP_LIMITS.directoryBytes)
+    throw new LimitError(`${ZIP_LIMITS.directoryBytes / 1e6} MB of names in a ZIP file`);
+}
+
 /** Only after decoding, because the second byte of 表 or ソ in Shift_JIS is that of a backslash. */
 const withSlashes = (name: string): string => name.replaceAll('\\', '/');
 
@@ -78,7 +143,7 @@ const withSlashes = (name: string): string => name.replaceAll('\\', '/');
  * (APPNOTE §4.6.9), and its checksum shows whether a program has renamed the file since. Many programs ignore
  * that field, some take the last of several, and many end a name at a zero byte.
  */
-function namesOf({ name, extra }: Pick<Entry, 'name' | 'extra'>): readonly string[] {
+function namesOf({ name, extra }: Named): readonly string[] {
   const inUnicode = extraFields(extra, UNICODE_PATH)
     .filter((field) => field.length > 5 && field[0] === 1 && numberAt(field, 1, 4) === crc32(name))
     .map((field) => new TextDecoder().decode(field.subarray(5)));
@@ -90,12 +155,13 @@ function namesOf({ name, extra }: Pick<Entry, 'name' | 'extra'>): readonly strin
 /** No name may hide a file that some program unpacks as a document. */
 function nameOf(entry: Entry): string {
   const names = namesOf(entry);
-  const shown = names.filter((name) => !isSkippedName(name));
+  const shown = [...names, ...namesOf(entry.local)].filter((name) => !isSkippedName(name));
   return shown.find((name) => !name.includes('\ufffd')) ?? shown.at(-1) ?? (names[0] as string);
 }
 
 /** The ending decides which stamps date a file, so all programs must see the same one. */
-function hasOneName(entry: Entry, local: Pick<Entry, 'name' | 'extra'>): boolean {
+function hasOneName(entry: Entry): boolean {
+  const { local } = entry;
   const names = [...namesOf(entry), ...namesOf(local)];
   const endings = new Set(names.map(asciiEndingOf));
   // Programs unpack `a.html/.` as `a.html`, or invent a name.
@@ -106,7 +172,9 @@ function hasOneName(entry: Entry, local: Pick<Entry, 'name' | 'extra'>): boolean
 /** An unknown code page garbles other endings, and no program is registered for them. */
 const asciiEndingOf = (name: string): string | undefined => /^[\w~-]+$/.exec(endingOf(name) ?? '')?.[0];
 
-async function readDirectory(source: ByteSource): Promise<Uint8Array> {
+async function readDirectory(
+  source: ByteSource,
+): Promise<{ readonly start: number; readonly bytes: Uint8Array }> {
   const tail = await readBetween(
     source,
     source.size - MAX_COMMENT - END.length - LOCATOR_64.length,
@@ -126,13 +194,12 @@ async function readDirectory(source: ByteSource): Promise<Uint8Array> {
   }
   // Programs differ in whether they find the directory by its start or by its end, and all must see the same files.
   if (start + length !== end) throw damaged();
-  if (length > ZIP_LIMITS.directoryBytes)
-    throw new LimitError(`${ZIP_LIMITS.directoryBytes / 1e6} MB of names in a ZIP file`);
-  return readBetween(source, start, end);
+  requireFewNames(length);
+  return { start, bytes: await readBetween(source, start, end) };
 }
 
-function readEntries(directory: Uint8Array): readonly Entry[] {
-  const entries: Entry[] = [];
+function parseDirectory(directory: Uint8Array): readonly Listed[] {
+  const entries: Listed[] = [];
   for (let at = 0; at < directory.length;) {
     if (!isRecord(directory, at, CENTRAL)) throw damaged();
     if (entries.length === ZIP_LIMITS.entries)
@@ -142,13 +209,12 @@ function readEntries(directory: Uint8Array): readonly Entry[] {
     const extra = directory.subarray(nameEnd, nameEnd + field(30, 2));
     let widened = 0;
     const wideField = (offset: number): number =>
-      field(offset, 4) === IN_EXTRA
-        ? numberAt(extraFields(extra, ZIP_64)[0] ?? new Uint8Array(), 8 * widened++, 8)
-        : field(offset, 4);
+      field(offset, 4) === IN_EXTRA ? wideNumber(extra, widened++) : field(offset, 4);
     entries.push({
       name: directory.subarray(at + CENTRAL.length, nameEnd),
       extra,
       isEncrypted: (field(8, 2) & 1) === 1,
+      isLink: field(40, 2) >> 12 === SYMBOLIC_LINK,
       method: field(10, 2),
       crc: field(16, 4),
       // These three are read in the order of the extra field.
@@ -162,7 +228,9 @@ function readEntries(directory: Uint8Array): readonly Entry[] {
   return entries;
 }
 
-/** A missing field is an empty one. */
+const wideNumber = (extra: Uint8Array, index: number): number =>
+  numberAt(extraFields(extra, ZIP_64)[0] ?? new Uint8Array(), 8 * index, 8);
+
 function extraFields(extra: Uint8Array, id: number): readonly Uint8Array[] {
   const fields: Uint8Array[] = [];
   for (let at = 0; at + 4 <= extra.length;) {
@@ -174,18 +242,13 @@ function extraFields(extra: Uint8Array, id: number): readonly Uint8Array[] {
 }
 
 async function unpack(source: ByteSource, entry: Entry, maxBytes: number): Promise<Uint8Array> {
-  const { isEncrypted, method, crc, size, packedSize, offset } = entry;
+  const { isEncrypted, isLink, method, crc, size, packedSize, start } = entry;
   const refusal = (cause: string): ReadError => new ReadError(`${cause}; unpack the ZIP file first`);
   if (isEncrypted) throw refusal('it has a password');
+  if (isLink) throw refusal('it is a symbolic link');
   if (method !== STORED && method !== DEFLATED) throw refusal('it is not compressed with Deflate');
   if (Math.max(size, packedSize) > maxBytes) throw refusal(`it is larger than ${maxBytes / 1e6} MB`);
-  const header = await readBetween(source, offset, offset + LOCAL.length);
-  if (!isRecord(header, 0, LOCAL)) throw damaged();
-  const nameLength = numberAt(header, 26, 2);
-  const start = offset + LOCAL.length + nameLength + numberAt(header, 28, 2);
-  const local = await readBetween(source, offset + LOCAL.length, start);
-  if (!hasOneName(entry, { name: local.subarray(0, nameLength), extra: local.subarray(nameLength) }))
-    throw new ReadError('the ZIP file gives it two different names');
+  if (!hasOneName(entry)) throw new ReadError('the ZIP file gives it two different names');
   const packed = await readBetween(source, start, start + packedSize);
   const bytes = method === STORED ? packed : inflate(packed, size);
   // Without the checksum, a damaged download would be reported as an altered document.

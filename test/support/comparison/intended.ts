@@ -186,6 +186,19 @@ const textAroundBlock = intend({
   neighbours: [folder(['a text in CAdES'])],
 });
 
+const unlistedEntry = intend({
+  changelog: 'whose directory disagrees with its entries',
+  subject: 'document',
+  circumstances: (situation) => isMadeBy(situation, 'a ZIP entry that is not listed'),
+  verdicts: [
+    ...fromEachTo([...JUDGED, 'inPeriod'], ['absent']),
+    ...fromEachTo(['absent'], ['unreadable', 'inPeriod']),
+  ],
+  change: () => true,
+  example: forgery('a ZIP entry that is not listed'),
+  neighbours: [folder(['a text and its token in a ZIP file'])],
+});
+
 const twoNames = intend({
   changelog: 'a ZIP entry with two different names',
   subject: 'document',
@@ -402,6 +415,7 @@ export const intendedDifferences: readonly IntendedDifference[] = [
   embeddedCopy,
   paddedRevision,
   textAroundBlock,
+  unlistedEntry,
   twoNames,
   stampsOfOtherFolders,
   editShownElsewhere,

@@ -45,6 +45,7 @@ export interface Question {
 }
 
 export interface Said {
+  readonly rows: readonly number[];
   readonly file: string;
   readonly answer: string;
   readonly next: string;

@@ -28,7 +28,7 @@ import {
   withAmountChanged,
   withValidationData,
 } from '../../../support/verifier/documents/pdf-updates.js';
-import { unicodePathField, zipOf } from '../../../support/verifier/documents/zip.js';
+import { unicodePathField, withoutLastListing, zipOf } from '../../../support/verifier/documents/zip.js';
 
 /** Each document with the answers of its rows. */
 const linesOf = async (files: Files): Promise<string> =>
@@ -50,6 +50,17 @@ const tsr = sample('invoice.txt.tsr');
 const pdf = sample('stamped.pdf');
 const signed = sample('signed.pdf');
 const other = Buffer.from('other');
+/** A deleted entry has left zeros behind. */
+function withUnusedRoom(bytes: number): Buffer {
+  const entries = [
+    ['a.pdf', pdf],
+    ['deleted', Buffer.alloc(bytes)],
+  ] as const;
+  const file = withoutLastListing(zipOf(entries, { method: 0 }));
+  const header = file.lastIndexOf('PK\x03\x04');
+  return file.fill(0, header, header + 4);
+}
+
 const zip = zipOf([
   ['a.pdf', pdf],
   ['b.txt', other],
@@ -192,6 +203,40 @@ const folders: readonly (readonly [string, Files, string])[] = [
         ['a.pdf', pdf, Buffer.concat(['a.pdf', 'a.htm'].map((name) => unicodePathField('a.pdf', name)))],
       ]),
     },
+    'x.zip/a.pdf unreadable',
+  ],
+  [
+    'a ZIP file whose local header has another size',
+    { 'x.zip': zip.with(18, 0).with(19, 0) },
+    'x.zip unreadable',
+  ],
+  ['a ZIP file whose local header has another method', { 'x.zip': zip.with(8, 0) }, 'x.zip unreadable'],
+  [
+    'a ZIP file whose sizes follow the data',
+    { 'x.zip': zipOf([['a.pdf', pdf]], { flags: 8 }).fill(0, 14, 26) },
+    'x.zip/a.pdf yes',
+  ],
+  [
+    'a ZIP file with an entry that is not listed',
+    {
+      'x.zip': withoutLastListing(
+        zipOf([
+          ['a.pdf', pdf],
+          ['a.pdf', edited(pdf)],
+        ]),
+      ),
+    },
+    'x.zip unreadable',
+  ],
+  ['a ZIP file with megabytes of unused room', { 'x.zip': withUnusedRoom(2_000_000) }, 'x.zip/a.pdf yes'],
+  [
+    'a ZIP file that lists a document as litter',
+    { 'x.zip': replaced(zipOf([['Thumbs.db', pdf]]), 'Thumbs.db', 'order.pdf') },
+    'x.zip/order.pdf unreadable',
+  ],
+  [
+    'a symbolic link in a ZIP file',
+    { 'x.zip': zipOf([['a.pdf', pdf]], { mode: 0o120777 }) },
     'x.zip/a.pdf unreadable',
   ],
   [

@@ -26,6 +26,7 @@ export function zipOf(
     readonly method?: number;
     readonly size?: number;
     readonly crc?: number;
+    readonly mode?: number;
   } = {},
 ): Buffer {
   let body = Buffer.alloc(0);
@@ -44,8 +45,8 @@ export function zipOf(
       numbers(4, 0x02014b50),
       numbers(2, 20),
       ...header,
-      numbers(2, 0, 0, 0),
-      numbers(4, 0, body.length),
+      numbers(2, 0, 0, 0, 0, claimed.mode ?? 0),
+      numbers(4, body.length),
       name,
       extra,
     ]);
@@ -58,4 +59,13 @@ export function zipOf(
     numbers(2, 0),
   ];
   return Buffer.concat([body, directory, ...end]);
+}
+
+/** The data of the last entry stays, but the directory no longer lists it. */
+export function withoutLastListing(zip: Buffer): Buffer {
+  const last = zip.lastIndexOf('PK\x01\x02');
+  const end = Buffer.from(zip.subarray(-22));
+  for (const at of [8, 10]) end.writeUInt16LE(end.readUInt16LE(at) - 1, at);
+  end.writeUInt32LE(last - end.readUInt32LE(16), 12);
+  return Buffer.concat([zip.subarray(0, last), end]);
 }

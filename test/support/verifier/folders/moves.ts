@@ -5,7 +5,7 @@ import { explicit, octetString } from '#base/der.js';
 import { fieldAt, withFields } from '../../answers/adding-up/der-fields.js';
 import { appendRevision, objectIn, pdfText, stream, withAmountChanged } from '../documents/pdf-updates.js';
 import { attribute, signatureOver } from '../documents/signatures.js';
-import { unicodePathField, zipOf } from '../documents/zip.js';
+import { unicodePathField, withoutLastListing, zipOf } from '../documents/zip.js';
 import {
   extended,
   revised,
@@ -259,7 +259,7 @@ export const unhashedBytes = {
   },
   'a second block in CAdES as PEM': (sender) => {
     const block = (label: string, { bytes }: Contents): string =>
-      `-----BEGIN ${label}-----\n${bytes.toBase64()}\n-----END ${label}-----\n`;
+      `-----BEGIN ${label}-----\n${Buffer.from(bytes).toString('base64')}\n-----END ${label}-----\n`;
     const fresh = sender.shop.signature(sender.shop.text(days.forged), later(sender), { isAttached: true });
     const text = block('OLD', oldSignature(sender)) + block('PKCS7', fresh);
     return { files: { 'contract.p7m': today(Buffer.from(text)) } };
@@ -289,6 +289,17 @@ export const unhashedBytes = {
     const pdf = await pdfWithNewText(sender);
     const zip = zipOf([['a.htm', pdf.bytes, unicodePathField('a.htm', 'a.pdf')]]);
     return packedUnderTwoNames(zip, pdf, 'a.pdf', 'a.htm');
+  },
+  'a ZIP entry that is not listed': async (sender) => {
+    const { bytes } = await oldPdf(sender);
+    const edited = revised(withAmountChanged(bytes), days.forged);
+    const zip = withoutLastListing(
+      zipOf([
+        ['a.pdf', bytes],
+        ['a.pdf', edited.bytes],
+      ]),
+    );
+    return { files: { 'records.zip': { ...today(zip), entries: { 'a.pdf': edited } } } };
   },
   'a ZIP entry with two Unicode paths': async (sender) => {
     const pdf = await pdfWithNewText(sender);
