@@ -71,7 +71,10 @@ export async function readGivenFile(file: DocumentFile): Promise<PageFile> {
 }
 
 /** `readGivenFile` for each file, in their order. */
-export async function* readGivenFiles(files: readonly DocumentFile[], pause: Pause): AsyncGenerator<PageFile, void> {
+export async function* readGivenFiles(
+  files: readonly DocumentFile[],
+  pause: Pause,
+): AsyncGenerator<PageFile, void> {
   const reader = new ReadAhead(files, pause);
   for (const file of files) {
     await pause();

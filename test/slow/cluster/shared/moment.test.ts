@@ -113,7 +113,9 @@ test.serial('a real token verifies offline, and gets In doubt once its unit is s
   // The unit is no longer registered, but both sources still know whose it was.
   const { fingerprint256 } = new X509Certificate(readFileSync(file('unit.pem')));
   await admin('client', 'remove-unit', 'court-1', fingerprint256.replaceAll(':', '').toLowerCase());
-  t.notRegex((await admin('client', 'show', 'court-1')).out, /Example Unit 7/);
+  const afterTheft = (await admin('client', 'show', 'court-1')).out;
+  t.notRegex(afterTheft, /^time-stamping unit/m);
+  t.regex(afterTheft, /^stolen unit +CN=Example Unit 7/m);
   const exported = await admin('archive', 'export', file('archive'));
   t.is(exported.code, 0, exported.err);
   // The log's doubt counts against the older proof, and goes into the new one.
