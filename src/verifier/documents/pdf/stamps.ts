@@ -99,7 +99,11 @@ function hashedBytesOf({ contents, end, gap }: Revision, fileSize: number): Hash
   return { kind: 'pdf', end, gap, leavesOutOnlyItself };
 }
 
-const isEmpty = (contents: Uint8Array): boolean => contents.every((byte) => byte === 0);
+/** A loop, because a callback for each zero of the reserved space costs a fiftieth of a check. */
+function isEmpty(contents: Uint8Array): boolean {
+  for (const byte of contents) if (byte !== 0) return false;
+  return true;
+}
 
 /** Tells an erased signature from the space that is reserved for one, whose range has only placeholders. */
 const leavesOut = ({ numbers: [, gapStart = 0, gapEnd = 0] }: ByteRange, contents: Uint8Array): boolean =>
