@@ -42,7 +42,9 @@ function readAttribute(attribute: DerReader): Attribute {
   const { tag, content, bytes } = attribute.any();
   const text = decoders[tag]?.(content);
   if (text === undefined) return { type, text: '', key: `${type}#${hexOf(bytes)}` };
-  const prepared = text.normalize('NFKC').toLowerCase().replace(/\s+/g, ' ').trim();
+  // RFC 4518 §2.2. Otherwise a soft hyphen would take a name out of an excluded subtree.
+  const visible = text.replace(/\p{Default_Ignorable_Code_Point}|(?!\s)\p{Control}/gu, '');
+  const prepared = visible.normalize('NFKC').toLowerCase().replace(/\s+/g, ' ').trim();
   return { type, text, key: `${type}=${JSON.stringify(prepared)}` };
 }
 

@@ -186,9 +186,11 @@ async function readDirectory(
   let start = numberAt(tail, at + 16, 4);
   let end = source.size - tail.length + at;
   if (isRecord(tail, at - LOCATOR_64.length, LOCATOR_64)) {
-    end = numberAt(tail, at - LOCATOR_64.length + 8, 8);
+    // Some programs follow the locator, some expect the record just before it, and some ignore both.
+    end -= LOCATOR_64.length + END_64.length;
     const record = await readBetween(source, end, end + END_64.length);
-    if (!isRecord(record, 0, END_64)) throw damaged();
+    const isLocated = numberAt(tail, at - LOCATOR_64.length + 8, 8) === end;
+    if (!isLocated || !isRecord(record, 0, END_64) || !agrees(tail.subarray(at), record)) throw damaged();
     length = numberAt(record, 40, 8);
     start = numberAt(record, 48, 8);
   }
@@ -197,6 +199,22 @@ async function readDirectory(
   requireFewNames(length);
   return { start, bytes: await readBetween(source, start, end) };
 }
+
+/** The offset and length of each number in the end record, and in that of ZIP64. */
+const END_FIELDS = [
+  [4, 2, 16, 4],
+  [6, 2, 20, 4],
+  [8, 2, 24, 8],
+  [10, 2, 32, 8],
+  [12, 4, 40, 8],
+  [16, 4, 48, 8],
+] as const;
+
+/** A number of all ones leaves its value to ZIP64. */
+const agrees = (end: Uint8Array, end64: Uint8Array): boolean =>
+  END_FIELDS.every(([at, length, at64, length64]) =>
+    [256 ** length - 1, numberAt(end64, at64, length64)].includes(numberAt(end, at, length)),
+  );
 
 function parseDirectory(directory: Uint8Array): readonly Listed[] {
   const entries: Listed[] = [];

@@ -158,8 +158,11 @@ export async function canonicalText(
     }
     at += piece.length;
   }
+  // In UTF-16, a CR more or less shifts all later characters.
+  const isUtf16 = ['fffe', 'feff'].includes(hexOf(bytes.subarray(0, 2)));
   const isText =
     !(await hasPdfHeader(source)) &&
+    !isUtf16 &&
     bytes.every((byte, i) =>
       byte === CR ? bytes[i + 1] === LF : byte >= SPACE || (byte >= TAB && byte < CR) || byte === ESCAPE,
     );

@@ -97,6 +97,31 @@ function endAfter(directoryBytes: number): Buffer {
   return end;
 }
 
+/** Adds the records of ZIP64 before the end record. */
+function withZip64(zip: Buffer, extension = Buffer.alloc(0)): Buffer {
+  const end = zip.subarray(-22);
+  const record = Buffer.alloc(56);
+  record.writeUInt32LE(0x06064b50);
+  for (const at of [24, 32]) record.writeUInt16LE(end.readUInt16LE(10), at);
+  record.writeUInt32LE(end.readUInt32LE(12), 40);
+  record.writeUInt32LE(end.readUInt32LE(16), 48);
+  const locator = Buffer.alloc(20);
+  locator.writeUInt32LE(0x07064b50);
+  locator.writeUInt32LE(zip.length - end.length, 8);
+  return Buffer.concat([zip.subarray(0, -22), record, extension, locator, end]);
+}
+
+test('a ZIP file is unreadable if its end records can lead programs to different directories', async (t) => {
+  const zip = zipOf([['a.txt', letter]]);
+  const sound = withZip64(zip);
+  const isRefused = async (file: Uint8Array) =>
+    /damaged or incomplete/.test(await refusalsOf(fileOf('a.zip', file)));
+  t.false(await isRefused(sound));
+  t.false(await isRefused(Buffer.from(sound).fill(0xff, sound.length - 18, sound.length - 2)));
+  t.true(await isRefused(withZip64(zip, Buffer.alloc(56))), 'there is room for a second record');
+  for (const at of [4, 6, 8, 10, 12, 16]) t.true(await isRefused(sound.with(at - 22, 7)), `byte ${at}`);
+});
+
 test('a ZIP file whose directory is damaged or too large is unreadable', async (t) => {
   const locatorOfZip64 = Buffer.alloc(20);
   locatorOfZip64.writeUInt32LE(0x07064b50);

@@ -187,11 +187,16 @@ test('a stamped signature of a text holds with either line end, but not for data
     ['a\x01\n', 'a\x01\r\n', 'notShown'],
     ['a\x0e\n', 'a\x0e\r\n', 'notShown'],
     ['a\n\0b', 'a\r\n', 'notShown'],
+    ['\xff\xfe\nAN\n', '\xff\xfe\r\nAN\r\n', 'notShown'],
     ['%PDF-1.7\n', '%PDF-1.7\r\n', 'notShown'],
   ] as const;
   for (const [file, signed, expected] of cases) {
-    const signature = signatureOver(Buffer.from(signed), { unsigned: withSignatureStamp });
-    t.is(await answersOf({ 'a.csv': Buffer.from(file), 'a.p7s': signature }), expected, JSON.stringify(file));
+    const signature = signatureOver(Buffer.from(signed, 'latin1'), { unsigned: withSignatureStamp });
+    t.is(
+      await answersOf({ 'a.csv': Buffer.from(file, 'latin1'), 'a.p7s': signature }),
+      expected,
+      JSON.stringify(file),
+    );
   }
 });
 
