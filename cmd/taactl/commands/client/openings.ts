@@ -30,7 +30,7 @@ export function showOpening(shown: ShownClient): string {
     told === 'stopped' && isRemedyWaiting(judged) && 'its release awaits approval',
     state === 'stopped' && !stopAcknowledged && 'the TSA has not acknowledged the stop order',
     gap !== null && gapMessages(gap, 'en').title.replace(/^./, (first) => first.toLowerCase()),
-    hasRevokedUnit && 'a CA has revoked one of its units',
+    hasRevokedUnit && 'a CRL lists one of its units as revoked',
     isInDoubt && 'a doubt without an end applies to its new tokens',
     isAccuracyDisproved && 'the accuracy that its tokens state is disproved',
     judged.retirementProposed && 'its retirement awaits approval',

@@ -340,7 +340,7 @@ export class NodeBackendAdapter {
       },
       isKeyRetired: (spki) => core.stateMachine.isKeyRetired(spki),
       revokedUnits: () =>
-        ['UNIT_REVOKED', 'UNIT_REVOCATION_DISMISSED']
+        ['UNIT_REVOKED', 'UNIT_REVOCATION_UNVERIFIED', 'UNIT_REVOCATION_DISMISSED']
           .flatMap((code) => this.#options.findings.active(code))
           .map(({ about, message }) => ({ unit: about, message })),
       checkOrder: (order) => core.stateMachine.checkOrder(order),

@@ -24,7 +24,9 @@ export interface CrlQuestion {
 export type Listing =
   | { readonly is: 'revoked'; readonly revocation: Revocation; readonly issuedAt: PosixSeconds }
   | { readonly is: 'clear'; readonly until: PosixSeconds; readonly issuedAt: PosixSeconds }
-  | { readonly is: 'withoutIssuer' | 'unknown'; readonly why: string };
+  /** `claim` is the file's entry for the unit. Anybody may have written it. */
+  | { readonly is: 'withoutIssuer'; readonly why: string; readonly claim: Revocation | null }
+  | { readonly is: 'unknown'; readonly why: string };
 
 export const gravestOf = (revocations: readonly Revocation[]): Revocation | undefined =>
   revocations.find(isCompromise) ?? firstLasting(revocations);
@@ -37,8 +39,13 @@ export async function lookUp({ units, issuers, files }: CrlQuestion): Promise<re
     const unit = readForeignCertificate(certificate) as ForeignCertificate;
     const validator = new StampValidator(trusted, joinData(readValidationData(list), downloaded));
     if (validator.issuersOf(unit).length > 0) return listingOf(unit, validator);
-    const lack = `the certificate of its CA "${oneLine(unit.issuerName.label)}" is missing; add it to the file of revocation.issuers`;
-    return { is: 'withoutIssuer', why: fault === null ? lack : `${lack}; ${fault}` };
+    const lack = `the certificate of its CA "${oneLine(unit.issuerName.label)}" is missing; add it to the file of revocation.issuers on each node`;
+    const claim = gravestOf(validator.revocationStateOf(unit).claims);
+    return {
+      is: 'withoutIssuer',
+      why: fault === null ? lack : `${lack}; ${fault}`,
+      claim: claim === undefined ? null : { at: claim.at, reason: claim.reason },
+    };
   });
 }
 

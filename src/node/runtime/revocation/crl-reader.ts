@@ -13,6 +13,8 @@ import type { Addresses, WatchedUnit } from './unit-lists.js';
 export type CrlAnswer =
   | { readonly is: 'revoked'; readonly revocation: Revocation }
   | { readonly is: 'clear' }
+  /** A file has arrived, but the CA's certificate is missing. `claim` is what that file says against the unit. */
+  | { readonly is: 'withoutIssuer'; readonly why: string; readonly claim: Revocation | null }
   | { readonly is: 'unknown'; readonly why: string };
 
 /** A CRL of some 20,000 entries. */
@@ -150,5 +152,12 @@ function answerFrom(
   if (end >= now) return { is: 'clear' };
   if (clear.length > 0) return { is: 'unknown', why: `its CRL ended on ${posixLabel(end)}` };
   const causes = listings.filter((listing) => 'why' in listing).map(({ why }) => why);
-  return { is: 'unknown', why: [...new Set([...causes, ...issuerFailures])].join('; ') };
+  const why = [...new Set([...causes, ...issuerFailures])].join('; ');
+  const unverified = listings.filter((listing) => listing.is === 'withoutIssuer');
+  if (unverified.length === 0) return { is: 'unknown', why };
+  return {
+    is: 'withoutIssuer',
+    why,
+    claim: gravestOf(unverified.flatMap(({ claim }) => claim ?? [])) ?? null,
+  };
 }

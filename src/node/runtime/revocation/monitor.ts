@@ -9,6 +9,7 @@ import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
 import { messageOf } from '#base/thrown.js';
 import { DAY_S } from '#base/time/types.js';
+import { parseIdentity } from '#evidence/identity.js';
 import { isCompromise, type Revocation } from '#evidence/validity/status.js';
 import type { EnvironmentVariables } from '#platform/wire/http/proxy.js';
 import { retirementsIn } from '#state-machine/subscribers/retirement.js';
@@ -27,6 +28,7 @@ const UNREAD_DAYS = 7;
 
 const REVOKED = 'UNIT_REVOKED';
 const DISMISSED = 'UNIT_REVOCATION_DISMISSED';
+const UNVERIFIED = 'UNIT_REVOCATION_UNVERIFIED';
 const UNREAD = 'UNIT_CRL_UNREAD';
 
 /** A finding keeps this as its data, so that it still ends rightly after a restart. */
@@ -150,15 +152,19 @@ export class RevocationMonitor {
   #take(unit: WatchedUnit, answer: CrlAnswer, now: PosixSeconds): void {
     if (this.#resources.isClosed) return;
     const about = nameOf(unit);
-    if (answer.is === 'unknown') {
-      if (now - this.#failingSince.getOrInsert(about, now) < UNREAD_DAYS * DAY_S) return;
-      const message = `the CRL of ${describe(unit)} has not been read for ${UNREAD_DAYS} days or more: ${answer.why}`;
-      if (this.#openFinding(UNREAD, about)?.message !== message)
-        this.#options.findings.notify({ severity: 'warning', code: 'UNIT_CRL_UNREAD', about, message });
+    if (answer.is === 'withoutIssuer' && answer.claim !== null)
+      this.#raiseUnverified(unit, answer.claim, answer.why);
+    if ('why' in answer) {
+      // Waiting helps only if the CA's certificate may still arrive from an address.
+      const isHopeless = answer.is === 'withoutIssuer' && unit.addresses.issuers.length === 0;
+      if (isHopeless) this.#noteUnread(unit, `cannot be verified: ${answer.why}`);
+      else if (now - this.#failingSince.getOrInsert(about, now) >= UNREAD_DAYS * DAY_S)
+        this.#noteUnread(unit, `has not been read for ${UNREAD_DAYS} days or more: ${answer.why}`);
       return;
     }
     this.#failingSince.delete(about);
     this.#end(UNREAD, about);
+    this.#end(UNVERIFIED, about);
     if (answer.is === 'revoked') this.#raise(unit, answer.revocation);
     // Only a hold can end. Any other clean CRL is an old one, which a thief may have put in the way.
     else
@@ -166,15 +172,52 @@ export class RevocationMonitor {
         if (this.#kindOf(code, about) === 'hold') this.#end(code, about);
   }
 
+  #noteUnread(unit: WatchedUnit, what: string): void {
+    const about = nameOf(unit);
+    const message = `the CRL of ${this.#describe(unit)} ${what}`;
+    if (this.#openFinding(UNREAD, about)?.message !== message)
+      this.#options.findings.notify({ severity: 'warning', code: 'UNIT_CRL_UNREAD', about, message });
+  }
+
+  /**
+   * Whoever can answer at the CRL's address can forge such a list. The report of a theft is for ever, so this
+   * finding offers no command for it.
+   */
+  #raiseUnverified(unit: WatchedUnit, claim: Revocation, why: string): void {
+    const about = nameOf(unit);
+    const kind = kindOf(claim);
+    if (!this.#isNews(unit, kind)) return;
+    const message = `NOT VERIFIED: a list at the address of its CRL says that ${this.#describe(unit)} is revoked ${termsOf(claim)}. The list may be forged, so ask the subscriber or the CA at once. The node cannot verify the list: ${why}`;
+    if (this.#openFinding(UNVERIFIED, about)?.message === message) return;
+    this.#options.findings.notify({
+      severity: 'alarm',
+      code: 'UNIT_REVOCATION_UNVERIFIED',
+      about,
+      message,
+      data: [kind],
+    });
+  }
+
   #raise(unit: WatchedUnit, revocation: Revocation): void {
     const about = nameOf(unit);
     const kind = kindOf(revocation);
-    const known = this.#kindOf(REVOKED, about) ?? this.#kindOf(DISMISSED, about);
-    if (known === kind || known === 'theft' || !this.#needsAction(unit, kind)) return;
+    if (!this.#isNews(unit, kind)) return;
     this.#end(DISMISSED, about);
     this.#raised.set(about, kind);
-    const message = `the CA has revoked ${describe(unit)} as of ${posixLabel(revocation.at)} (${revocation.reason ?? 'no reason given'}). ${remedyFor(unit, kind)}`;
+    const message = `the CA has revoked ${this.#describe(unit)} ${termsOf(revocation)}. ${remedyFor(unit, kind)}`;
     this.#options.findings.notify({ severity: 'alarm', code: 'UNIT_REVOKED', about, message, data: [kind] });
+  }
+
+  /** Whether such a revocation needs action, and no verified CRL has told as much already. */
+  #isNews(unit: WatchedUnit, kind: Kind): boolean {
+    const known = this.#kindOf(REVOKED, nameOf(unit)) ?? this.#kindOf(DISMISSED, nameOf(unit));
+    return known !== kind && known !== 'theft' && this.#needsAction(unit, kind);
+  }
+
+  #describe(unit: WatchedUnit): string {
+    const identity = this.#options.node.stateMachine.device(unit.device)?.identity;
+    const tsa = identity === undefined ? unit.device : `${parseIdentity(identity).name} (${unit.device})`;
+    return `the unit ${nameOf(unit)} of ${tsa}`;
   }
 
   /** A theft needs its report, even after the certificate's end. A TSA that has replaced its unit has dealt with any other revocation. */
@@ -183,11 +226,12 @@ export class RevocationMonitor {
   }
 
   #endFindings(units: ReadonlyMap<string, WatchedUnit>): void {
-    for (const code of [REVOKED, DISMISSED, UNREAD])
+    for (const code of [REVOKED, UNVERIFIED, DISMISSED, UNREAD])
       for (const { about, data } of this.#options.findings.active(code)) {
         const unit = units.get(about);
+        const isAlarm = code === REVOKED || code === UNVERIFIED;
         const stands =
-          unit !== undefined && (code === REVOKED ? this.#needsAction(unit, data[0]) : this.#isWatched(unit));
+          unit !== undefined && (isAlarm ? this.#needsAction(unit, data[0]) : this.#isWatched(unit));
         if (!stands) this.#end(code, about);
       }
   }
@@ -243,7 +287,8 @@ export class RevocationMonitor {
 /** The beginning of the certificate's SHA-256, by which `taactl` takes a unit. */
 const nameOf = ({ certificate }: WatchedUnit): string => hexOf(sha256(certificate.der)).slice(0, 16);
 
-const describe = (unit: WatchedUnit): string => `the unit ${nameOf(unit)} of ${unit.device}`;
+const termsOf = ({ at, reason }: Revocation): string =>
+  `as of ${posixLabel(at)} (${reason ?? 'no reason given'})`;
 
 function remedyFor(unit: WatchedUnit, kind: Kind): string {
   const { device } = unit;

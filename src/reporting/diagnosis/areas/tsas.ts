@@ -44,13 +44,18 @@ export const tsas = inArea('tsas', {
     en: 'A CA has revoked the certificate of a time-stamping unit. `taactl client show DEVICE` names the subscriber, whom you ask at once. If the CA states a compromise or no reason, [report the key as stolen](doubts.md#a-stolen-time-stamping-unit). Otherwise register the next unit, and remove this one.',
     ja: '認証局がタイムスタンプユニットの証明書を失効させました。`taactl client show DEVICE` で加入者を確認し、すぐに問い合わせてください。失効の理由が鍵の危殆化の場合や、理由が示されていない場合は、[鍵の盗難を報告](doubts.md#タイムスタンプユニットの鍵の盗難)します。それ以外の場合は、次のユニットを登録して、このユニットを削除します。',
   }),
+  UNIT_REVOCATION_UNVERIFIED: problem(check, {
+    mail: { afterMinutes: 0, seenBy: 'all' },
+    en: "An unverified CRL lists a time-stamping unit as revoked. The node lacks the CA's certificate, so the list may be forged. `taactl client show DEVICE` names the subscriber: ask the subscriber or the CA at once. Add that certificate to the file of `revocation.issuers` on each node, and restart the node if that setting is new. If the revocation is true, [follow the guide](doubts.md#a-stolen-time-stamping-unit).",
+    ja: '未検証の CRL に、タイムスタンプユニットが失効したと記載されています。ノードに認証局の証明書がなく、CRL が偽造されている可能性もあります。`taactl client show DEVICE` で加入者を調べ、すぐに加入者か認証局に確認してください。各ノードの `revocation.issuers` のファイルに認証局の証明書を追加します。この設定を新たに加えた場合は、ノードを再起動します。失効が事実であれば、[手順に従って対処](doubts.md#タイムスタンプユニットの鍵の盗難)してください。',
+  }),
   UNIT_REVOCATION_DISMISSED: note(kept, {
     en: "The revocation of a time-stamping unit was dismissed. The note ends with the unit's certificate.",
     ja: 'タイムスタンプユニットの失効の検出事項は解除されました。この表示は、ユニットの証明書の期限が切れると消えます。',
   }),
   UNIT_CRL_UNREAD: note(kept, {
-    en: 'The node could not get or verify the CRL of a time-stamping unit for a week, and so would miss a revocation. The message names the cause. If the node is meant to have no way to the internet, set `revocation.check: false`.',
-    ja: 'タイムスタンプユニットの CRL を 1 週間にわたり取得または検証できていないため、失効を見逃すおそれがあります。原因はメッセージに表示されます。ノードをインターネットに接続しない運用であれば、`revocation.check: false` を設定してください。',
+    en: 'The node cannot verify the CRL of a time-stamping unit, or has not got it for a week, and so may miss a revocation. The message names the cause. If the certificate of the CA is missing, add it to the file of `revocation.issuers`, and restart the node if that setting is new. If the node is meant to have no way to the internet, set `revocation.check: false`.',
+    ja: 'タイムスタンプユニットの CRL を検証できないか、1 週間にわたり取得できていないため、失効を見逃すおそれがあります。原因はメッセージに表示されます。認証局の証明書がない場合は、`revocation.issuers` のファイルに追加します。この設定を新たに加えた場合は、ノードを再起動します。ノードをインターネットに接続しない運用であれば、`revocation.check: false` を設定してください。',
   }),
   NTP_KEY_MISSING: note(check, {
     en: 'A TSA that takes its time by NTP has no key of a node, as after a change of the members. `taactl client show DEVICE` names its subscriber. If the TSA should get time from that node too, run `taactl client ntp-keys DEVICE`, and [send out the new lines](members.md#5-send-out-the-ntp-keys).',

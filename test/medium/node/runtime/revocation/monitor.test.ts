@@ -80,6 +80,7 @@ for (const reason of ['keyCompromise', undefined])
     t.deepEqual(server.requests, ['GET /ca.crl', 'GET /ca.cer']);
     t.deepEqual(await after(3_600 - 60), ['UNIT_REVOKED']);
     t.regex(findings.shown[0]?.message ?? '', /taactl key compromise [\da-f]{16} --reason TEXT/);
+    t.regex(findings.shown[0]?.message ?? '', / of [\w-]+ \(d-[\da-f]+\) as of /);
     publish(null);
     const restarted = start();
     t.deepEqual(await restarted.after(DAY_S), ['UNIT_REVOKED'], 'a clean CRL ends nothing');
@@ -137,7 +138,7 @@ test('the certificate of a CA that publishes none comes from the setting', async
   const { server, ca, publish, after, start } = await scene(t);
   server.files.delete('/ca.cer');
   publish('keyCompromise');
-  t.deepEqual(await after(0), []);
+  t.deepEqual(await after(0), ['UNIT_REVOCATION_UNVERIFIED']);
   const issuers = join(directoryFor(t), 'issuers.pem');
   writeFileSync(issuers, ca.pem);
   t.deepEqual(await start({ issuers }).after(0), ['UNIT_REVOKED']);
@@ -163,6 +164,41 @@ const theftOf = (ca: Holder, unit: Holder, others = 0): Uint8Array =>
     revoked: [{ holder: unit, at: START, reason: 'keyCompromise' }],
     others,
   });
+
+for (const isForged of [false, true])
+  test(`a ${isForged ? 'forged' : 'genuine'} CRL that lists a unit without its CA's certificate is an alarm at once, until that certificate decides`, async (t) => {
+    const issuers = join(directoryFor(t), 'issuers.pem');
+    writeFileSync(issuers, '');
+    const { server, ca, tsa, publish, findings, after } = await scene(t, { issuers });
+    publish(null);
+    const bare = ca.issueUnit('Bare', namingCrl(`${server.address}/bare.crl`));
+    tsa.units([bare.certificate]);
+    const clean = ca.crl({ from: START, until: UNIT_ENDS });
+    server.files.set('/bare.crl', clean);
+    t.deepEqual(await after(0), ['UNIT_CRL_UNREAD']);
+    t.regex(findings.shown[0]?.message ?? '', /cannot be verified: .*revocation\.issuers/);
+    const theft = theftOf(isForged ? new Holder('CA') : ca, bare);
+    server.files.set('/bare.crl', theft);
+    const both = ['UNIT_CRL_UNREAD', 'UNIT_REVOCATION_UNVERIFIED'];
+    t.deepEqual(await after(3_600), both);
+    t.false(findings.shown[1]?.isNote);
+    t.regex(findings.shown[1]?.message ?? '', /NOT VERIFIED.*keyCompromise.*may be forged.*"CA" is missing/);
+    server.files.set('/bare.crl', clean);
+    t.deepEqual(await after(3_600), both, 'an unverified list ends nothing');
+    writeFileSync(issuers, ca.pem);
+    server.files.set('/bare.crl', isForged ? clean : theft);
+    t.deepEqual(await after(3_600), isForged ? [] : ['UNIT_REVOKED']);
+  });
+
+test('the report of the key ends the alarm of an unverified CRL', async (t) => {
+  const { server, tsa, unit, publish, after } = await scene(t);
+  server.files.delete('/ca.cer');
+  publish('keyCompromise');
+  t.deepEqual(await after(0), ['UNIT_REVOCATION_UNVERIFIED']);
+  const uses = { units: [tsa.device], node: null, retired: null };
+  tsa.order({ command: 'compromiseKey', spki: unit.fields.spki, since: null, uses, reason: 'revoked' });
+  t.deepEqual(await after(0), []);
+});
 
 for (const [header, condition, value] of [
   ['etag', 'if-none-match', '"first"'],
@@ -255,9 +291,9 @@ test('a CRL of more than a megabyte is read', async (t) => {
 
 test("a node reads at most 256 kB at the address of a unit's issuer", async (t) => {
   const { server, ca, publish, findings, after } = await scene(t);
-  publish('keyCompromise');
+  publish(null);
   server.files.set('/ca.cer', Buffer.from(ca.pem.padEnd(256_001, '\n')));
-  await after(0);
+  t.deepEqual(await after(0), []);
   t.deepEqual(await after(7 * DAY_S), ['UNIT_CRL_UNREAD']);
   t.regex(findings.shown[0]?.message ?? '', /ca\.cer: the file is larger than 256000 bytes/);
 });

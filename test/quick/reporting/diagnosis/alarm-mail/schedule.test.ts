@@ -63,6 +63,7 @@ const silent = (peer: string): NodeFinding => finding('UNREACHABLE', { peer });
 
 for (const [name, minute, isFollowersToo] of [
   ['UNIT_REVOKED', 0, false],
+  ['UNIT_REVOCATION_UNVERIFIED', 0, false],
   ['TSA_CLOSED', 5, false],
   ['SERVICE_LOST', 5, false],
   ['UNREACHABLE', 15, false],
