@@ -117,6 +117,9 @@ export async function fetchAnnouncedUnit(
 export interface PreparedUnitsChange {
   readonly order: Order<'registerUnits'>;
   readonly details: Details | null;
+  /** The list before and after the change. */
+  readonly known: Units;
+  readonly units: Units;
   readonly added: Units;
   readonly removed: Units;
 }
@@ -142,6 +145,8 @@ export async function prepareUnitsChange(
   return {
     order: { command: 'registerUnits', device: client.device, replaces, details: details?.hash ?? null },
     details,
+    known,
+    units,
     added: units.filter((der) => !includesUnit(known, der)),
     removed: known.filter((der) => !includesUnit(units, der)),
   };

@@ -311,16 +311,17 @@ function failSuspension(error: unknown): never {
   throw error.withDetail(detail);
 }
 
-/** Removes only the time-stamping units that have this key from the device. */
+/** Removes the time-stamping units that have this key from the device, with the CAs that no other unit needs. */
 async function removeUnitStep(connected: ClusterAccess, device: string, spki: Uint8Array): Promise<Step> {
   const { detailsOf } = await import('../operator/submit-order.js');
   const { encodeUnits } = await import('#evidence/moment/units.js');
   const { readUnitCertificate } = await import('#evidence/time-stamp-token.js');
+  const { withoutUnits } = await import('../operator/unit-issuers.js');
   const { value } = await connected.connection.call('ListClients', { device });
   const hash = new Uint8Array(value.clients[0]?.units ?? []);
   const units = await fetchUnits(connected, hash);
   const stolen = units.filter((der) => equalBytes(readUnitCertificate(der)?.spki ?? new Uint8Array(0), spki));
-  const rest = units.filter((der) => !stolen.includes(der));
+  const rest = withoutUnits(units, stolen);
   const details = rest.length === 0 ? null : detailsOf(encodeUnits(rest));
   const order: Order = { command: 'registerUnits', device, replaces: hash, details: details?.hash ?? null };
   const byHand = stolen.map(

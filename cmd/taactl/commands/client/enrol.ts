@@ -219,7 +219,7 @@ function unitFields({ plainClock, units, choice }: Plan): Fields {
   if (plainClock) return [['plain clock', 'audited, with no lease and no unit']];
   if (units.length === 0) return [];
   return [
-    ...units.map((der) => unitField(der)),
+    ...units.map((der) => unitField(units, der)),
     [
       'recording',
       choice.ordinary.length < unitKeysOf(units).length

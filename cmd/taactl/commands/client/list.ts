@@ -29,6 +29,7 @@ import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { formatNs } from '#base/time/duration-text.js';
 import { formatSpan, utc } from '#operations/operator/time-text.js';
 import { fingerprintOf, fetchClients } from '#operations/cluster-client/answers.js';
+import { isIssuerIn, strayIssuersIn } from '#operations/operator/unit-issuers.js';
 import { fetchUnits, describeUnit } from '#operations/operator/units.js';
 import { fetchLostUnits, type LostUnits } from '#operations/operator/lost-units.js';
 import { isRecordingKey, unitKeysOf } from '#operations/operator/recording-units.js';
@@ -311,7 +312,8 @@ export const showCommand = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       for (const client of await fetchClientsWithState(connected, flags.device, session)) {
-        const units = (await fetchUnits(connected, client.units)).map((der) => unitOf(client, der));
+        const list = await fetchUnits(connected, client.units);
+        const units = list.map((der) => unitOf(client, list, der));
         const lost = await fetchLostUnits(connected.connection, client, client.doubts);
         const document = { ...documentOf(client), timeStampingUnits: units, ...lostUnitsJson(lost) };
         printAnswer(session, flags, document, {
@@ -333,8 +335,9 @@ export const showCommand = command(
     }),
 );
 
-const unitOf = (client: Client, der: Uint8Array) => ({
+const unitOf = (client: Client, list: readonly Uint8Array[], der: Uint8Array) => ({
   ...describeUnit(der),
+  issuer: isIssuerIn(list, der) || strayIssuersIn(list).includes(der),
   recording: unitKeysOf([der]).some((key) => isRecordingKey(client, key)),
 });
 
@@ -371,9 +374,9 @@ function clientFields(
         ] as const,
     ),
     ...units.map(
-      ({ subject, sha256: hash, until, recording }) =>
+      ({ subject, sha256: hash, until, issuer, recording }) =>
         [
-          'time-stamping unit',
+          issuer ? 'issuer' : 'time-stamping unit',
           `${subject}, until ${until} (SHA-256 ${hash})${recording ? ', recording' : ''}`,
         ] as const,
     ),

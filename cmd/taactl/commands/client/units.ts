@@ -33,6 +33,8 @@ import {
   unitKeysOf,
 } from '#operations/operator/recording-units.js';
 import { chooseRecording, type RecordingChoice } from '#operations/operator/recording-choice.js';
+import { isIssuerIn, strayIssuersIn, withoutUnits } from '#operations/operator/unit-issuers.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { expandWildcards } from '#platform/files/wildcards.js';
 
 export const recordTokens = {
@@ -114,10 +116,10 @@ export const unitCommands: readonly Command[] = [
         );
       await submitChange(flags, session, (connected) =>
         prepareUnitsChange(connected, flags.device, (known) => {
-          const others = known.filter((one) => !hexOf(sha256(one)).startsWith(digits));
-          if (others.length === known.length - 1) return others;
+          const named = known.filter((one) => hexOf(sha256(one)).startsWith(digits));
+          if (named.length === 1) return withoutUnits(known, named);
           throw usageError(
-            `${flags.device} has ${others.length === known.length ? 'no' : 'more than one'} time-stamping unit whose SHA-256 begins with ${digits}; taactl client show lists them`,
+            `${flags.device} has ${named.length === 0 ? 'no' : 'more than one'} time-stamping unit whose SHA-256 begins with ${digits}; taactl client show lists them`,
           );
         }),
       );
@@ -135,9 +137,10 @@ export function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): 
   );
 }
 
-export function unitField(der: Uint8Array, label = 'unit'): readonly [string, string] {
+/** @param list holds the certificate */
+export function unitField(list: Units, der: Uint8Array, prefix = ''): readonly [string, string] {
   const { subject, until } = describeUnit(der);
-  return [label, `${subject}, until ${until}`];
+  return [`${prefix}${isIssuerIn(list, der) ? 'issuer' : 'unit'}`, `${subject}, until ${until}`];
 }
 
 /** The order that adds units to a registered TSA, with the kind that the flag or the default gives their keys. */
@@ -184,7 +187,7 @@ export async function prepareAddition(
 }
 
 async function submitChange(
-  flags: GlobalFlags,
+  flags: GlobalFlags & { readonly device: string },
   session: Session,
   change: (connected: ClusterAccess) => Promise<PreparedUnitsChange>,
 ): Promise<void> {
@@ -195,8 +198,22 @@ async function submitChange(
   };
   const unitFields = () =>
     Promise.resolve([
-      ...prepared.added.map((der) => unitField(der)),
-      ...prepared.removed.map((der) => unitField(der, 'removed unit')),
+      ...prepared.added.map((der) => unitField(prepared.units, der)),
+      ...prepared.removed.map((der) => unitField(prepared.known, der, 'removed ')),
     ]);
-  await submitOrder(flags, session, prepare, { details: () => prepared.details, extraFields: unitFields });
+  const options = { details: () => prepared.details, extraFields: unitFields };
+  await submitOrder(flags, session, prepare, options).catch((error: unknown) => {
+    const isAboutIssuer = error instanceof RpcError && error.refusal === 'UNIT_IS_ISSUER';
+    throw isAboutIssuer ? withStrayIssuer(error, flags.device, prepared) : error;
+  });
+}
+
+/** The state machine's advice is for a true unit that has issued another, and misleads if a CA only counts as one. */
+function withStrayIssuer(error: RpcError, device: string, { known, units }: PreparedUnitsChange): RpcError {
+  const stray = strayIssuersIn(known).find((der) => isIssuerIn(units, der));
+  if (stray === undefined) return error;
+  const { subject, sha256: hash } = describeUnit(stray);
+  return error.withDetail(
+    `UNIT_IS_ISSUER: the certificate of the CA ${subject} is registered without a unit, and so counts as one. Run taactl client remove-unit ${device} ${hash.slice(0, 16)}, and then taactl client add-unit ${device} CHAIN, with the certificates of the new unit and of its CA`,
+  );
 }

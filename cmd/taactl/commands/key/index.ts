@@ -218,10 +218,10 @@ function printResult(
   };
   const allApplied =
     stillAccepted === null
-      ? 'none of your endpoints: they refuse you from now on'
+      ? 'all your endpoints: they refuse you from now on'
       : stillAccepted.length === 0
-        ? 'none: every node refuses it'
-        : 'none';
+        ? 'every node: the key is no longer accepted'
+        : 'every node';
   const whyUnknown =
     stillAccepted === null
       ? 'not known; a colleague can run taactl doubt list'
@@ -239,7 +239,7 @@ function printResult(
         ...about,
         ...done.map((each) => [each.command, `${each.whom}: ${stateOf(each)}`] as const),
         ...removalFields(unitsToRemove),
-        ['not applied yet', late.length === 0 ? allApplied : late.join(', ')],
+        late.length === 0 ? ['applied by', allApplied] : ['not applied yet', late.join(', ')],
         ...document.stillAccepted.map((text) => ['STILL ACCEPTED', text] as const),
         ...files.map((file) => ['for the authority', file] as const),
         ...(found?.doubts ?? []).map(

@@ -42,7 +42,7 @@ test.serial('an auditor who was never registered reads until the key is reported
   const tails = connection.nodes.map(({ log }) => log.Tail({ start: 0 }));
   const ends = Promise.all(tails.map(endOf));
   await Promise.all(tails.map((tail) => once(tail, 'data')));
-  t.regex((await report(admin, guest)).out, /none: every node refuses it/);
+  t.regex((await report(admin, guest)).out, /every node: the key is no longer accepted/);
   t.deepEqual([await reads(guest), await reads(colleague)], [false, true]);
   t.is((await ends)[0]?.reason, 'CREDENTIAL_SUSPENDED');
 });

@@ -9,8 +9,13 @@ import { encodePem } from '#platform/pki/pem.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
+import { Holder } from '../../../../support/evidence/openssl-ca.js';
+import { needs } from '../../../../support/needs.js';
+import { hasOpenssl } from '../../../../support/openssl.js';
 import { fakeHistory } from '../../../../support/reporting/history/fake-history.js';
 import { commandLineOf, serveCluster } from '../../../../support/taactl/served-cluster.js';
+
+const caTest = hasOpenssl ? test.serial : needs('openssl', test.serial.skip);
 
 const VALIDITY = { notBefore: 1e9, notAfter: 4e9 };
 const stolen = createUnit('Stolen', VALIDITY).certificate;
@@ -44,7 +49,7 @@ async function tsaWithUnit(t: ExecutionContext) {
   const run = commandLineOf(served.appoint('ann', 'admin'));
   const report = (flags = '-o=json') =>
     run(`key compromise ${shortHashOf(stolen)} --reason=stolen --out=${directory} ${flags}`);
-  return { tsa, backend, run, report, fileOf };
+  return { tsa, backend, run, report, fileOf, directory };
 }
 
 test.serial(
@@ -82,6 +87,7 @@ test.serial('the remaining steps end the output, also if the register cannot be 
   backend.register.entries = () => Promise.reject(new RpcError('LEDGER_DAMAGED'));
   const { code, out } = await report('-o=table');
   t.is(code, 0);
+  t.notRegex(out, /not applied yet +none/);
   t.regex(out, /\nnext 1 .*\nnext 2 .*\nnext 3 .*\nnext 4 .*taactl register close NUMBER --reason TEXT\n$/s);
 });
 
@@ -126,4 +132,40 @@ test.serial('client show shows the revocation of its own units, also of a remove
     out.match(/^REVOKED .*/gm)?.map((row) => row.replace(/ +/, ' ')),
     ['REVOKED revoked as of noon'],
   );
+});
+
+caTest('the certificates of CAs leave with their last unit, and block no next unit', async (t) => {
+  const { tsa, run, fileOf, directory } = await tsaWithUnit(t);
+  const root = new Holder('Root');
+  const ca = new Holder('CA', root);
+  const first = ca.issueUnit('First');
+  const second = ca.issueUnit('Second');
+  const add = (...holders: readonly Holder[]) =>
+    run(
+      `client add-unit ${tsa.device} ${holders.map(({ certificate }) => fileOf(certificate)).join(' ')} --no-record-tokens`,
+    );
+  const listed = (): number | undefined =>
+    tsa.cluster.stateMachine.device(tsa.device)?.units?.certificates.length;
+  t.regex((await add(first, second, ca, root)).out, /^unit +CN=Second.*\nissuer +CN=CA.*\nissuer +CN=Root/m);
+  t.regex((await run(`client show ${tsa.device}`)).out, /^issuer +CN=CA/m);
+  await run(`client remove-unit ${tsa.device} ${shortHashOf(first.certificate)}`);
+  t.is(listed(), 4, 'the second unit still needs both CAs');
+  await run(`key compromise ${shortHashOf(second.certificate)} --reason=stolen --out=${directory}`);
+  t.is(listed(), 1);
+  t.like(await add(ca.issueUnit('Third')), { code: 0 });
+});
+
+caTest('a CA that was left without a unit is named, with commands that work', async (t) => {
+  const { tsa, run, fileOf } = await tsaWithUnit(t);
+  const ca = new Holder('CA');
+  tsa.units([ca.certificate]);
+  t.regex((await run(`client show ${tsa.device}`)).out, /^issuer +CN=CA/m);
+  const chain = `${fileOf(ca.issueUnit('Next').certificate)} ${fileOf(ca.certificate)} --no-record-tokens`;
+  const refused = await run(`client add-unit ${tsa.device} ${chain}`);
+  t.is(refused.code, 1);
+  const advice = refused.err.replaceAll(/\s+/g, ' ');
+  t.regex(advice, /UNIT_IS_ISSUER: the certificate of the CA CN=CA/);
+  const commands = advice.match(/client (remove|add)-unit \S+ \w+/g) ?? [];
+  t.is(commands.length, 2);
+  for (const command of commands) t.like(await run(command.replace('CHAIN', chain)), { code: 0 }, command);
 });
