@@ -33,6 +33,7 @@ export function readAssets(): ReadonlyMap<string, Asset> {
     '/base/safe-text.js',
     '/base/thrown.js',
     '/state-machine/audits/conditions.js',
+    '/state-machine/concerns/gap-texts.js',
     '/operations/cluster-client/device-troubles.js',
     '/reporting/diagnosis/clock-states.js',
     '/reporting/diagnosis/verdicts.js',

@@ -1,6 +1,7 @@
 /** The views of a TSA's state that several pages and `taactl client list` share. */
 
-import { evidenceGapTexts, type EvidenceGap } from '../../state-machine/audits/conditions.js';
+import type { EvidenceGap } from '../../state-machine/audits/conditions.js';
+import { gapText } from '../../state-machine/concerns/gap-texts.js';
 import type { Device, LiveCondition } from '../../operations/cluster-client/device-summary.js';
 import {
   alertStates,
@@ -167,6 +168,13 @@ const addUnit: Step = {
   command: 'taactl client add-unit DEVICE CERTIFICATE',
 };
 
+/** The key with which the TSA signs now may be the stolen one. */
+const addUnstolenUnit: Step = {
+  ...addUnit,
+  en: 'If the owner confirms a unit whose key is not stolen:',
+  ja: '加入者のユニットであり、鍵が盗まれていないと確認できた場合：',
+};
+
 const approve: Step = {
   en: 'The order for this has been given, and awaits approval:',
   ja: 'この指示はすでに出されており、承認待ちです：',
@@ -183,7 +191,7 @@ const stateSteps: Readonly<Record<ToldState, Steps>> = {
     },
   ],
   failed: [{ ...HISTORY, ja: '続く場合は、履歴でずれの大きさを確認して、加入者に連絡してください：' }],
-  wrongSigner: [HISTORY, addUnit],
+  wrongSigner: [HISTORY, addUnstolenUnit],
   noToken: [HISTORY],
   uncertified: [HISTORY],
   held: [
@@ -303,13 +311,14 @@ const gapSteps: Partial<Record<EvidenceGap, Steps>> = {
       command: 'taactl client set-policy DEVICE --lease 3m',
     },
   ],
+  unregisteredSigner: [SHOW, addUnstolenUnit],
   notRecording: [SHOW],
   stoppedPartner: [SHOW],
   inconclusive: [HISTORY],
 };
 
 export const gapAdvice = (gap: EvidenceGap, language: Language, reader: AdviceFor): Child => [
-  evidenceGapTexts[language][gap],
+  gapText(gap, language),
   stepsText(gapSteps[gap] ?? [SHOW, addUnit], language, reader),
 ];
 

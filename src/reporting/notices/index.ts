@@ -1,6 +1,6 @@
 /** Renders notices as messages for subscribers. */
 
-import { evidenceGapTexts } from '#state-machine/audits/conditions.js';
+import { gapText } from '#state-machine/concerns/gap-texts.js';
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 import { isDrillReason } from './drill-reason.js';
 import type { RecordedTime } from './recorded-time.js';
@@ -59,7 +59,7 @@ function builtinTextFor(kind: NoticeKind, language: Language, values: Values): s
   if (kind === 'incidentChanged' && ended !== undefined) return pastEnd[language];
   if (kind === 'incidentClosed' && isOfDrill(kind, values)) return drillOver[language];
   if (kind === 'serviceTerminated' && device !== undefined) return deviceTerminated[language];
-  if (gap === evidenceGapTexts[language].inconclusive) return auditsInconclusive[language];
+  if (gap === gapText('inconclusive', language)) return auditsInconclusive[language];
   return builtinText(kind, language);
 }
 

@@ -412,7 +412,7 @@ A released device can issue time-stamps again once it has passed its next audit,
   ),
   evidenceMissing: template(
     'Time-stamps of a TSA have no evidence',
-    `The time-stamps that {device} issues now will not get a Yes when somebody verifies them.
+    `If {device} issues a time-stamp now, that time-stamp will not get a Yes when somebody verifies it. If its gate withholds the time-stamps instead, its customers get none.
 Noticed at: {since}
 
 {gap}

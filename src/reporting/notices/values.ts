@@ -1,6 +1,7 @@
 /** Converts the facts in a notice's record into readable values in the recipient's language. */
 
-import { asEvidenceGap, evidenceGapTexts } from '#state-machine/audits/conditions.js';
+import { asEvidenceGap } from '#state-machine/audits/conditions.js';
+import { gapText } from '#state-machine/concerns/gap-texts.js';
 import { causeTitle } from '#state-machine/concerns/titles.js';
 import { noticeKinds, type NoticeFacts, type NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 import type { CborMap, CborValue } from '#base/cbor.js';
@@ -109,7 +110,7 @@ function textOf(
   if (name === 'interlock') return noInterlock[language];
   if (name === 'outcome') return outcomeText(value, language);
   const gap = name === 'gap' ? asEvidenceGap(value) : null;
-  if (gap !== null) return evidenceGapTexts[language][gap];
+  if (gap !== null) return gapText(gap, language);
   const known = name === 'device' ? nameOf(value) : undefined;
   return known === undefined ? oneLine(value) : `${oneLine(known)} (${value})`;
 }

@@ -48,3 +48,14 @@ for (const language of ['en', 'ja'] as const) {
       t.regex(noticeText('evidenceMissing', language, gap), /not get a Yes|「はい」と判定されません/, gap);
   });
 }
+
+test('the notice of a wrong signer is also true of a stolen key, and of a gate that withholds every token', (t) => {
+  t.regex(
+    noticeText('evidenceMissing', 'en', 'unregisteredSigner'),
+    /If its gate withholds.*signs with a key that was reported as stolen, or is not registered/s,
+  );
+  t.regex(
+    noticeText('evidenceMissing', 'ja', 'unregisteredSigner'),
+    /ゲートが発行を差し止めている場合.*盗難が報告された鍵、または未登録の鍵/s,
+  );
+});
