@@ -11,11 +11,12 @@ import {
   type ClockAdjustments,
 } from '#platform/files/chrony/configuration.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
-import { chronyFilesOf, judgeSlew, type SlewVerdict } from '#sdk/chrony-slew.js';
+import { chronyFilesOf, judgeSlew, slewSettingsOf, type SlewVerdict } from '#sdk/chrony-slew.js';
 import { listDirectory } from '#sdk/store/certificate-store.js';
 import type { AgentConfig } from './config.js';
 import { finding } from './core/findings.js';
 import type { AgentFinding } from './core/status.js';
+import { isLaboratory } from './identity.js';
 
 /** chrony-wait holds the agent back until the error is this small, but for no longer than three minutes. */
 const MAX_STEP_THRESHOLD_S = 0.1;
@@ -36,12 +37,23 @@ const withoutChronyd = (cause: string): AgentFinding =>
 
 export async function checkChronyFiles(config: AgentConfig): Promise<readonly AgentFinding[]> {
   if (!config.chrony.runs) return [withoutChronyd('the configuration states that no chronyd runs')];
-  const verdicts = await judgeSlew({ file: config.chrony.configuration ?? undefined });
+  const file = config.chrony.configuration ?? undefined;
+  const isExempt = slewSettingsOf(file, isLaboratory(config)) === null;
+  const verdicts = await judgeSlew({ file });
   if (verdicts.length === 0) return [withoutChronyd('no chrony.conf was found')];
-  return (await Promise.all(verdicts.map((verdict) => checkFile(verdict, config.ntp)))).flat();
+  return (await Promise.all(verdicts.map((verdict) => checkFile(verdict, config.ntp, isExempt)))).flat();
 }
 
-async function checkFile(verdict: SlewVerdict, ntp: HostPort | null): Promise<readonly AgentFinding[]> {
+const tooFast = ({ reason, remedy }: NonNullable<SlewVerdict['slew']>, isExempt: boolean): AgentFinding =>
+  isExempt
+    ? finding('note', 'CHRONY_SLEW', `${reason}. Only a laboratory allows that; for a real TAA, ${remedy}`)
+    : finding('problem', 'CHRONY_SLEW', `${reason}; ${remedy}`);
+
+async function checkFile(
+  verdict: SlewVerdict,
+  ntp: HostPort | null,
+  isExempt: boolean,
+): Promise<readonly AgentFinding[]> {
   const { file } = verdict;
   const slew =
     verdict.kind === 'covered'
@@ -50,7 +62,7 @@ async function checkFile(verdict: SlewVerdict, ntp: HostPort | null): Promise<re
           'CHRONY_SLEW',
           `${file} lets chronyd slew the clock by ${verdict.adjustments.maxSlewPpm} ppm`,
         )
-      : finding('problem', 'CHRONY_SLEW', `${verdict.slew.reason}; ${verdict.slew.remedy}`);
+      : tooFast(verdict.slew, isExempt);
   if (verdict.kind === 'unreadable') return [slew];
   return [slew, ...checkSteps(file, verdict.adjustments), ...(await checkConfiguredSources(file, ntp))];
 }

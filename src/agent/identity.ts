@@ -5,7 +5,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
 import { decodePassphrase } from '#platform/pki/passphrase.js';
 import { SdkError, enrolledOptions, type ConnectOptions } from '#sdk/index.js';
-import { checkOptions } from '#sdk/options.js';
+import { checkOptions, openGenesis } from '#sdk/options.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import type { AgentConfig } from './config.js';
 import { errorText } from './log.js';
@@ -52,5 +52,14 @@ function clusterOf(genesis: Uint8Array): string {
     return verifyGenesis(genesis, nodeVerifier).genesis.clusterId;
   } catch (cause) {
     throw new SdkError('GENESIS_INVALID', errorText(cause), { cause });
+  }
+}
+
+export function isLaboratory(config: AgentConfig): boolean {
+  try {
+    return openGenesis(readGenesis(config)).genesis.lab;
+  } catch {
+    // An agent that has not enrolled yet will most likely join a real TAA. `checkOwnFiles` reports a genesis that cannot be used.
+    return false;
   }
 }

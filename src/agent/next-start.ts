@@ -4,12 +4,11 @@
  */
 
 import { judgeSlew, slewSettingsOf } from '#sdk/chrony-slew.js';
-import { openGenesis } from '#sdk/options.js';
 import { readAgentFindings } from './check.js';
 import type { AgentConfig } from './config.js';
 import { finding } from './core/findings.js';
 import type { AgentFinding } from './core/status.js';
-import { chronyConfigurationOf, readGenesis } from './identity.js';
+import { chronyConfigurationOf, isLaboratory } from './identity.js';
 
 /** The findings of the running agent about tokens that `gate.requireRegisteredUnit` withholds. */
 const SIGNER_CODES = new Set([
@@ -33,15 +32,6 @@ async function checkSlew(config: AgentConfig): Promise<readonly AgentFinding[]> 
       const message = `the agent will stay closed after its next start: ${reason}; ${remedy}. If no chronyd runs on this host, add "chrony: { runs: false }" to agent.yaml instead`;
       return finding('problem', 'CHRONY_SLEW', message);
     });
-}
-
-function isLaboratory(config: AgentConfig): boolean {
-  try {
-    return openGenesis(readGenesis(config)).genesis.lab;
-  } catch {
-    // An agent that has not enrolled yet will most likely join a real TAA. `checkOwnFiles` reports a genesis that cannot be used.
-    return false;
-  }
 }
 
 function checkSigners({ gate, directory }: AgentConfig): readonly AgentFinding[] {

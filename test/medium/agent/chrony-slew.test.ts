@@ -84,7 +84,7 @@ const hosts: readonly {
     level: 'note',
   },
   { host: 'is a plain clock', settings: () => ({ plainClock: true }), closes: false, level: 'problem' },
-  { host: 'belongs to a laboratory', lab: true, settings: () => ({}), closes: false, level: 'problem' },
+  { host: 'belongs to a laboratory', lab: true, settings: () => ({}), closes: false, level: 'note' },
   {
     host: 'belongs to a laboratory and names the file',
     lab: true,
