@@ -30,7 +30,7 @@ test('after four days without power, the commands of the finding tell all subscr
   await until('the finding of each node', async () => (await outages()).length === 3);
 
   const message = (await outages())[0]?.message ?? '';
-  const [open = '', close = ''] = [...message.matchAll(/"(taactl [^"]+)"/g)].map(([, command]) => command);
+  const [, open = '', close = ''] = [...message.matchAll(/"(taactl [^"]+)"/g)].map(([, command]) => command);
   const [, number = ''] = /^entry +(\d+)/m.exec(await cluster.succeed(open)) ?? [];
   await until('the end of the finding', async () => (await outages()).length === 0);
   await cluster.succeed(close.replace('NUMBER', number));

@@ -46,6 +46,8 @@ const otherLines: readonly (readonly [RegExp, ...exitCodes: number[]])[] = [
 
 const stateWords: Readonly<Record<string, string>> = {
   ok: 'ok',
+  // A TSA needs a person, which is no problem of the cluster.
+  'see below': 'ok',
   PROBLEM: 'problem',
   'not checked': 'notChecked',
 };
@@ -159,7 +161,7 @@ export function checkSituations(count: number): {
     if (observed === null) continue;
     const summary = summarise(observed.situation);
     const text = doctorText(observed.situation, summary, { isWide: false, language: 'en' });
-    const rows = [...text.matchAll(/^([a-z]+) +(ok|PROBLEM|not checked)\b/gm)];
+    const rows = [...text.matchAll(/^([a-z]+) +(ok|see below|PROBLEM|not checked)\b/gm)];
     const table = Object.fromEntries(
       rows.map(([, area = '', state = '']) => [area, stateWords[state] ?? '']),
     );

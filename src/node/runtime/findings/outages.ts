@@ -127,8 +127,8 @@ export class OutageMonitor {
       about: since,
       message:
         `the cluster recorded nothing for ${formatRoughly(outage.to - outage.from)}, from ${since} until ${until}, and the subscribers have not been told. ` +
-        `To tell them, run "taactl register open incident --title 'Outage of the service' --subscriber all --since ${since} --expected ${until}", which ends this finding. ` +
-        `Then close the incident by the number that was printed: "taactl register close NUMBER --reason 'the service is back'"`,
+        `Look for an incident with "taactl register list". If none covers the outage, run "taactl register open incident --title 'Outage of the service' --subscriber all --since ${since} --expected ${until}", which tells them and ends this finding. ` +
+        `Once that has printed a number, close the incident: "taactl register close NUMBER --reason 'the service is back'"`,
       data: [outage.from, outage.to, firstLeaf].map(String),
     });
   }
