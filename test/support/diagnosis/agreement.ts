@@ -124,6 +124,7 @@ function consoleFaults(
 
 const japaneseStates: Readonly<Record<string, string>> = {
   正常: 'ok',
+  下記参照: 'ok',
   '【問題】': 'problem',
   未確認: 'notChecked',
 };
@@ -136,7 +137,7 @@ function japaneseFaults(
 ): readonly (string | false)[] {
   const text = doctorText(situation, summary, { isWide: false, language: 'ja' });
   const wide = doctorText(situation, summary, { isWide: true, language: 'ja' });
-  const states = [...text.matchAll(/^\S+ {2,}(正常|【問題】|未確認)/gm)].map(
+  const states = [...text.matchAll(/^\S+ {2,}(正常|下記参照|【問題】|未確認)/gm)].map(
     ([, state = '']) => japaneseStates[state],
   );
   const commands = english.text.match(/taactl client (?:show|history|release) tsa\S*/g) ?? [];
