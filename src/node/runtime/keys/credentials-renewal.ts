@@ -154,7 +154,7 @@ export class CredentialsRenewal {
       if (isRequested)
         logger.notify({
           severity: 'info',
-          code: 'CERTIFICATE_UNCHANGED',
+          code: 'NOTHING_RELOADED',
           message: `SIGHUP: the TLS certificate of ${config.node} has not changed (valid until ${until}). The node repeats its checks, such as that of the units' CRLs; restart the node to load a changed configuration`,
         });
       return;

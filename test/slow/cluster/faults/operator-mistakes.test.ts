@@ -574,7 +574,7 @@ test.serial('a node survives a signal to reload or to debug, and logs what to do
     await says('"STARTED"');
     node.kill('SIGUSR1');
     node.kill('SIGHUP');
-    await says('"CERTIFICATE_UNCHANGED"');
+    await says('"NOTHING_RELOADED"');
     t.regex(said, /restart the node to load a changed configuration/);
   } finally {
     node.kill('SIGTERM');

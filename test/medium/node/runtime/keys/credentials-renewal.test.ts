@@ -145,7 +145,7 @@ test('a Kubernetes secret is reloaded when its ..data link changes', async (t) =
 test('SIGHUP always logs its outcome', async (t) => {
   const { certificate, issue, renewal, ends, told, register } = await world(t);
   await renewal.reload();
-  t.regex(told[0] ?? '', /^info CERTIFICATE_UNCHANGED .*tokyo has not changed.*CRLs.*restart the node/);
+  t.regex(told[0] ?? '', /^info NOTHING_RELOADED .*tokyo has not changed.*CRLs.*restart the node/);
   writeFileSync(certificate, issue(-0.01));
   await renewal.reload();
   t.regex(told[1] ?? '', /^warning CERTIFICATE_NOT_RENEWED .*tls\.crt.* (ended|expired)/);
