@@ -5,8 +5,8 @@
  * Names repeat in honest folders too. So such a stamp file is ignored in two cases:
  *
  * - It matches another file of that name, which lies nearer to it than the document does.
- * - A stamp file of the same name matches the document, and lies nearer to one of the two than they lie to each
- *   other. For example, `tokens/01/a.txt.tsr` shields `docs/01/a.txt` from `tokens/02/a.txt.tsr`.
+ * - A stamp file of the same name matches the document, and lies nearer to the ignored one than the document
+ *   does. For example, `tokens/01/a.txt.tsr` shields `docs/01/a.txt` from `tokens/02/a.txt.tsr`.
  */
 
 import type { TaiNs } from '#base/time/types.js';
@@ -27,8 +27,6 @@ interface Places {
   readonly id: number;
   /** Their paths, and all folders around them. */
   readonly paths: Set<string>;
-  /** The same, but a packed stamp file reaches no further than its ZIP file, which anybody may have sent. */
-  readonly reach: Set<string>;
 }
 
 type Containers = Matches['containers'];
@@ -92,7 +90,6 @@ export class NamedStamps {
       const key = JSON.stringify([stem, folder, matching.map(({ id }) => id)]);
       const [stamp] = cached(this.#found, key, () => firstUnshielded(byFolder.get(folder), matching));
       if (stamp !== undefined) return stamp;
-      if (matching.some(({ reach }) => reach.has(folder))) break;
     }
     return undefined;
   }
@@ -100,16 +97,12 @@ export class NamedStamps {
   #placesOf(group: StampGroup): ReadonlyMap<string, Places> {
     return cached(this.#places, group, () => {
       const byStem = new Map<string, Places>();
-      for (const { stampFile, container } of group) {
-        const { paths, reach } = cached(byStem, stemOf(stampFile), () => ({
+      for (const { stampFile } of group) {
+        const { paths } = cached(byStem, stemOf(stampFile), () => ({
           id: this.#placeCount++,
           paths: new Set<string>(),
-          reach: new Set<string>(),
         }));
-        for (const path of [stampFile.name, ...foldersAround(stampFile.name)]) {
-          paths.add(path);
-          if (path.startsWith(container?.name ?? '')) reach.add(path);
-        }
+        for (const path of [stampFile.name, ...foldersAround(stampFile.name)]) paths.add(path);
       }
       return byStem;
     });

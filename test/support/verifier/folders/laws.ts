@@ -3,7 +3,6 @@
  * What is true comes from the scene alone. ./work.ts has the fifth law.
  */
 
-import { posix } from 'node:path';
 import { existsSince } from './contents.js';
 import { accepts, type Check, type Checked, type Line } from './readers.js';
 import { filesOf, truthOf, withoutSender, type KeptDocument, type Scene } from './scene.js';
@@ -89,10 +88,6 @@ function isProvedBefore(scene: Scene, { contents }: KeptDocument, day: Day): boo
   return stamps.some((stamp) => stamp.day < day && accepts(scene.reader, stamp.unit));
 }
 
-/** The threat model does not defend this: such a folder looks like the reader's own folder of tokens. */
-const isEditedAboveSender = ({ sent }: Scene, { path, original }: KeptDocument): boolean =>
-  original !== undefined && sent.some(({ place }) => place === `${posix.dirname(path)}/sent`);
-
 /**
  * No such file takes a document out of the period of a stamp that it had, unless a good stamp proves its
  * bytes earlier.
@@ -106,7 +101,6 @@ export async function lostPeriods(check: Check, scene: Scene): Promise<readonly 
     for (const document of scene.documents) {
       const { path, stamps } = document;
       if (together.has(path) || isProvedBefore(scene, document, day)) continue;
-      if (isEditedAboveSender(scene, document)) continue;
       const hadPeriod = alone.has(path) && stamps.some((stamp) => stamp.day === day);
       if (hadPeriod || stamps[0]?.day === day)
         violations.push(`${path} is not in the report of ${dateOf(day)}`);
